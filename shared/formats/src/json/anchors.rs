@@ -39,7 +39,7 @@ pub(super) struct Anchors {
 }
 
 /// A value that is searched.
-struct Place<'j> {
+struct SearchedValue<'j> {
     value: Value<'j>,
     /// The member that it is; empty for an item.
     key: &'j str,
@@ -61,7 +61,7 @@ impl Anchors {
     /// Adds the URIs in the document with the given number, which was found as `uri`.
     pub(super) fn read(&mut self, document: usize, reader: &Reader<'_>, uri: &Arc<str>) -> Result<(), SchemaError> {
         let root = reader.json.root();
-        let mut stack = vec![Place { value: root, key: "", around: Arc::clone(uri), twice: false }];
+        let mut stack = vec![SearchedValue { value: root, key: "", around: Arc::clone(uri), twice: false }];
         while let Some(place) = stack.pop() {
             let value = place.value;
             let at = |what: String| reader.error(value, &what);
@@ -73,7 +73,12 @@ impl Anchors {
             self.read_own(&place, &location).map_err(at)?;
             let is_referenced = document > 0;
             let below = members(value).filter(|(key, _)| !is_referenced || is_searched(place.key, key));
-            stack.extend(below.map(|(key, value)| Place { value, key, around: Arc::clone(&base), twice: place.twice }));
+            stack.extend(below.map(|(key, value)| SearchedValue {
+                value,
+                key,
+                around: Arc::clone(&base),
+                twice: place.twice,
+            }));
             if value.id() == root.id() {
                 stack.extend(definitions(root, is_referenced, &base));
             }
@@ -87,7 +92,7 @@ impl Anchors {
     }
 
     /// Adds the URIs that an object gives itself.
-    fn read_own(&mut self, place: &Place<'_>, location: &SchemaLocation) -> Result<(), String> {
+    fn read_own(&mut self, place: &SearchedValue<'_>, location: &SchemaLocation) -> Result<(), String> {
         let text = |keyword| place.value.get(keyword).and_then(Value::as_str);
         if text("$id").is_some() {
             self.claim(&location.base, location, place.twice)?;
@@ -132,13 +137,15 @@ fn is_searched(parent: &str, key: &str) -> bool {
 }
 
 /// The definitions at the top that are not in `$defs`, and count as if they were there, too.
-fn definitions<'j>(root: Value<'j>, is_referenced: bool, base: &Arc<str>) -> Vec<Place<'j>> {
+fn definitions<'j>(root: Value<'j>, is_referenced: bool, base: &Arc<str>) -> Vec<SearchedValue<'j>> {
     let defs = root.get("$defs");
     let missing = |name: &str| defs.is_none_or(|defs| defs.get(name).is_none());
     let definitions = root.get("definitions").filter(|definitions| definitions.kind() == JsonKind::Object);
     let definitions = definitions.into_iter().flat_map(members).filter(|(name, _)| missing(name));
     // In the schema itself they are found as `definitions` as well.
-    definitions.map(|(key, value)| Place { value, key, around: Arc::clone(base), twice: !is_referenced }).collect()
+    definitions
+        .map(|(key, value)| SearchedValue { value, key, around: Arc::clone(base), twice: !is_referenced })
+        .collect()
 }
 
 fn without_empty_fragment(uri: &str) -> &str {
