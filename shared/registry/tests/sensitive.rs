@@ -5,10 +5,10 @@
 use aws_sdk_dynamodb::types::AttributeValue;
 use registrar_harness::schemas::{number, record, record_of, request, subject};
 use registrar_harness::{InMemory, TestTable, instant_runtime};
-use registrar_model::{Config, ConfigUpdate, Metadata, SchemaId, Update};
+use registrar_model::{Config, ConfigUpdate, Metadata, SchemaId, SubjectPrefix, Update};
 use registrar_registry::{
-    IdQuery, LookupOptions, RegisterOptions, Registry, RegistryError, SchemaRequest, Settings, VersionFilter,
-    VersionOptions,
+    IdQuery, LookupOptions, RegisterOptions, Registry, RegistryError, SchemaRequest, SchemasQuery, Settings,
+    VersionFilter, VersionOptions,
 };
 use registrar_store::{DataKey, Keyring, StoreError};
 
@@ -159,6 +159,35 @@ async fn without_the_key_what_is_sealed_cannot_be_read_and_all_else_works(table:
     assert_eq!(at.audit.violations(&[subject("s")]).await, [""; 0], "what cannot be read can be deleted");
 }
 
+async fn a_list_of_schemas_leaves_out_what_cannot_be_read(table: TestTable) {
+    let at = registry(table).await;
+    let with_key = with_keys(&at, [key("k", 1)]);
+    register(&with_key, "b", record(2)).await.unwrap();
+    for (name, schema) in [("a", record(1)), ("c", record(3))] {
+        at.registry.register(&subject(name), request(schema), &RegisterOptions::default()).await.unwrap();
+    }
+    let all = SchemasQuery {
+        prefix: SubjectPrefix::parse(""),
+        deleted: false,
+        aliases: false,
+        latest_only: false,
+        rule_type: String::new(),
+        associations: None,
+        offset: 0,
+        limit: 10,
+    };
+    assert_eq!(listed(&with_key, &all).await, ["a", "b", "c"]);
+    assert_eq!(listed(&at.registry, &all).await, ["a", "c"]);
+    // A page is counted without it.
+    let second = SchemasQuery { offset: 1, limit: 1, ..all };
+    assert_eq!(listed(&at.registry, &second).await, ["c"]);
+    locked(read(&at.registry, "b").await);
+}
+
+async fn listed(registry: &Registry, query: &SchemasQuery) -> Vec<String> {
+    registry.schemas(query).await.unwrap().iter().map(|one| one.schema.subject.to_string()).collect()
+}
+
 async fn keys_can_be_changed(table: TestTable) {
     let at = registry(table).await;
     register(&at.registry, "clear", record(1)).await.unwrap();
@@ -197,6 +226,7 @@ registrar_harness::over_every_table!(
     what_is_sealed_is_answered_in_clear,
     hashes_are_those_of_the_clear_values,
     without_the_key_what_is_sealed_cannot_be_read_and_all_else_works,
+    a_list_of_schemas_leaves_out_what_cannot_be_read,
     keys_can_be_changed,
     a_value_moved_to_another_schema_is_not_opened
 );
