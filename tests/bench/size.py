@@ -1,6 +1,6 @@
 """How the registry behaves as it grows: 100,000 subjects with 300,000 versions in `serve` on disk (docs/SIZE.md).
 
-    python3 tests/serve/bench/size.py [--sizes 1000,10000,100000] [--versions 5000] [--rounds 50] [--data DIR] >FIGURES
+    python3 tests/bench/size.py [--sizes 1000,10000,100000] [--versions 5000] [--rounds 50] [--data DIR] >FIGURES
 
 Loads through the API over several connections. At each size it measures load rate, size of the files, memory, and the round
 trips and times of each operation. Then it measures one subject of many versions, one schema of 4 MB, and the deletion of the

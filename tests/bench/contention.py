@@ -1,6 +1,6 @@
 """Many concurrent writers of one subject: the time until all have their answer (`docs/SIZE.md`).
 
-    python3 tests/serve/bench/contention.py [WRITERS] [ROUNDS]
+    python3 tests/bench/contention.py [WRITERS] [ROUNDS]
 
 Starts `serve` on disk (REGISTRAR_BIN, or the release build). In each round, each writer registers a new schema in the same new
 subject, over a connection of its own.
@@ -12,7 +12,7 @@ import threading
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.http_client import Http
 from serve.process import Serve
 
