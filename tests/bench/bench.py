@@ -7,7 +7,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.process import Serve
 from serve.http_client import Http
-from trips import Trace
+from trips import TRACED, Trace
 
 
 def say(text):
@@ -21,7 +21,7 @@ class Bench:
 
     def start(self, traced=False):
         """Restarts the process; returns the milliseconds until it was ready."""
-        env = {"RUST_LOG": "registrar_embedded=trace"} if traced else {}
+        env = TRACED if traced else {}
         log = open(self.log, "wb") if traced else None
         self.server = Serve("--listen", "127.0.0.1:0", "--data", self.data, env=env, log=log)
         return self.server.ready_ms

@@ -1,8 +1,10 @@
-"""Round trips, from the log of a server that runs with RUST_LOG=registrar_embedded=trace."""
+"""Round trips, from the log of a server that runs with the environment `TRACED`."""
 import re
 import statistics
 
-CALL = re.compile(rb"call operation=\"\w+\.\w+\" began=(\d+) took=(\d+)")
+# Version 0.1.0 logs its calls under the second target.
+TRACED = {"RUST_LOG": "registrar_store=trace,registrar_embedded=trace"}
+CALL = re.compile(rb"call operation=.+? began=(\d+) took=(\d+)")
 COLOURS = re.compile(rb"\x1b\[[0-9;]*m")
 
 
