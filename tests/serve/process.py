@@ -41,13 +41,14 @@ class NotReady(Exception):
 
 
 class Serve:
-    """One process, of another user if `user` is given. `args` follow `serve`; the ready line has the address."""
+    """One process, of another user if `user` is given. `args` follow `serve`; the ready line has the address.
+    `command` has the words before `serve`, if they are not the program under test."""
 
-    def __init__(self, *args, env=None, cwd=None, log=None, detach=False, user=None):
+    def __init__(self, *args, env=None, cwd=None, log=None, detach=False, user=None, command=None):
         self.began = time.monotonic()
         self.process = subprocess.Popen(
-            [binary(), "serve", *args], env=clean_env(env), cwd=cwd, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-            stderr=log if log is not None else subprocess.DEVNULL, start_new_session=detach, user=user)
+            [*(command or [binary()]), "serve", *args], env=clean_env(env), cwd=cwd, stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE, stderr=log if log is not None else subprocess.DEVNULL, start_new_session=detach, user=user)
         self.line = self._first_line()
         match = READY.match(self.line)
         if not match:

@@ -112,7 +112,7 @@ def check_files():
         check_words(name, text)
         if name.endswith(".rs"):
             check_rust(name, text)
-    for name in ("tests/run", ".ci/run"):
+    for name in ("tests/run", "tests/bench/run", ".ci/run"):
         if not os.access(ROOT / name, os.X_OK):
             problem(name, "has no run bit")
 
