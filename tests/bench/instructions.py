@@ -1,0 +1,131 @@
+"""Counts the instructions of the hot paths with callgrind, and compares them with a baseline (`docs/SPEED.md`).
+
+Measures REGISTRAR_BIN, or the release build. The exit status is 1 if a path has grown beyond the tolerance, and 77 if the
+baseline is of another architecture.
+"""
+import argparse
+import itertools
+import json
+import platform
+import re
+import statistics
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from serve.http_client import Http
+from serve.process import Serve, binary
+from speed import rows
+
+BASELINE = Path(__file__).with_suffix(".json")
+READS = {"floor": rows.FLOOR, **{row: rows.READS[row] for row in ("by-id", "latest", "already-there", "check")}}
+BATCHES, REQUESTS = 3, 20
+TOLERANCE, TOLERANCE_OF_OTHER_COMPILER = 1.15, 1.3
+
+
+class Counter:
+    """Batches of requests to a server under callgrind.
+
+    Callgrind writes its counts to a new file whenever the server calls `accept4`, so a new connection ends a batch. Unlike
+    `callgrind_control`, this needs no right to trace a process, which containers often lack.
+    """
+
+    def __init__(self, url, folder):
+        self.url, self.folder, self.client, self.batches = url, folder, Http(url, timeout=120), {}
+
+    def mark(self):
+        """Returns the files of counts up to now."""
+        rows.FLOOR.send(Http(self.url), "")
+        # The server closes the connection and calls `accept4` once more; both belong before the next batch.
+        time.sleep(0.1)
+        return set(self.folder.glob("counts.*"))
+
+    def send(self, request, keys):
+        return [request.send(self.client, key) for key in keys]
+
+    def count(self, row, request, batches):
+        marks = [self.mark()]
+        for keys in batches:
+            self.send(request, keys)
+            marks.append(self.mark())
+        self.batches[row] = [after - before for before, after in itertools.pairwise(marks)]
+
+    def median(self, row):
+        """Returns the instructions of a batch. Call it after the end of the server, when all files are complete."""
+        if not any(self.batches[row]):
+            sys.exit("callgrind wrote no counts: the program does not call accept4 of the C library")
+        return statistics.median(sum(map(total, files)) for files in self.batches[row])
+
+
+def total(path):
+    return int(re.search(rb"^totals: (\d+)", path.read_bytes()[-200:], re.M)[1])
+
+
+def send_all(counter):
+    names = rows.names()
+    first, *later = (list(itertools.islice(names, REQUESTS)) for _ in range(1 + BATCHES))
+    keys = ["%s %d" % (name, answer.json["id"]) for name, answer in zip(first, counter.send(rows.NEW_SUBJECT, first))]
+    counter.count("nothing", rows.FLOOR, [[]] * BATCHES)
+    for row, request in READS.items():
+        counter.send(request, keys)
+        counter.count(row, request, [keys] * BATCHES)
+    counter.count("new-subject", rows.NEW_SUBJECT, later)
+
+
+def measure():
+    """Returns the instructions of one request for each path, without those of the connection that ends a batch."""
+    with tempfile.TemporaryDirectory() as work:
+        command = ["valgrind", "--quiet", "--tool=callgrind", "--vgdb=no", "--dump-before=accept4",
+                   "--callgrind-out-file=%s/counts" % work, binary()]
+        # Idle workers look for work, so their number must not depend on the machine.
+        env = {"TOKIO_WORKER_THREADS": "1", "RUST_LOG": "info"}
+        with Serve("--listen", "127.0.0.1:0", "--data", work + "/data", command=command, env=env, log=sys.stderr) as server:
+            counter = Counter(server.url, Path(work))
+            send_all(counter)
+            server.stop()
+        return {row: round((counter.median(row) - counter.median("nothing")) / REQUESTS) for row in [*READS, "new-subject"]}
+
+
+def compiler():
+    """Returns the compiler that the program itself names; the installed one may be another."""
+    found = re.search(rb"rustc version (\d+\.\d+\.\d+)", Path(binary()).read_bytes())
+    return "rustc " + found[1].decode() if found else "an unknown compiler"
+
+
+def compare(baseline):
+    if baseline["architecture"] != platform.machine():
+        print("left out: the baseline is of %s, this machine is %s" % (baseline["architecture"], platform.machine()))
+        return 77
+    limit = TOLERANCE
+    if baseline["compiler"] != compiler():
+        limit = TOLERANCE_OF_OTHER_COMPILER
+        print("note: the baseline is of %s, the program of %s; the tolerance is wider" % (baseline["compiler"], compiler()))
+    ratios = [print_ratio(row, count, baseline["instructions"][row], limit) for row, count in measure().items()]
+    print("%d of %d paths need at most %.2f times the baseline" % (sum(ratio <= limit for ratio in ratios), len(ratios), limit))
+    return int(max(ratios) > limit)
+
+
+def print_ratio(row, count, recorded, limit):
+    ratio = count / recorded
+    remark = "  FAILED; if it is intended, use --record" if ratio > limit else "  faster; use --record" if ratio < 1 / limit else ""
+    print("{:<24} {:>10,} instructions, baseline {:>10,}, ratio {:.3f}{}".format(rows.TITLES[row], count, recorded, ratio, remark))
+    return ratio
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--record", action="store_true", help="write the counts to %s" % BASELINE.name)
+    if parser.parse_args().record:
+        text = json.dumps({"architecture": platform.machine(), "compiler": compiler(), "instructions": measure()}, indent=2)
+        BASELINE.write_text(text + "\n")
+        print(text)
+        return 0
+    if not BASELINE.exists():
+        return "there is no %s; write it with --record" % BASELINE.name
+    return compare(json.loads(BASELINE.read_text()))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
