@@ -13,7 +13,9 @@ const DEFAULT_DATA: &str = "registrar-data";
 #[derive(Debug)]
 pub(crate) enum Arguments {
     /// `registrar serve`
-    Serve(ServeArguments),
+    Serve(Box<ServeArguments>),
+    /// `registrar backup`
+    Backup { data: PathBuf, to: PathBuf },
 }
 
 /// The arguments of `registrar serve`.
@@ -52,6 +54,15 @@ enum Command {
     /// Serve the registry over HTTP
     #[command(after_help = variables())]
     Serve(Flags),
+    /// Copy a data folder as it is at one moment, also while a server uses it
+    Backup {
+        /// Folder of the embedded database [default: ./registrar-data]
+        #[arg(long, value_name = "DIR", env = "REGISTRAR_DATA", value_parser = text)]
+        data: Option<String>,
+        /// New or empty folder for the copy; `registrar serve --data` opens it
+        #[arg(value_name = "TARGET")]
+        to: PathBuf,
+    },
 }
 
 #[derive(Args)]
@@ -98,7 +109,12 @@ fn checked(
     environment: impl Fn(&str) -> Option<String>,
 ) -> Result<Arguments, clap::Error> {
     let matches = Cli::command().try_get_matches_from(arguments)?;
-    let Command::Serve(flags) = Cli::from_arg_matches(&matches)?.command;
+    let flags = match Cli::from_arg_matches(&matches)?.command {
+        Command::Serve(flags) => flags,
+        Command::Backup { data, to } => {
+            return Ok(Arguments::Backup { data: given(data.as_ref()).unwrap_or(DEFAULT_DATA).into(), to });
+        }
+    };
     let mut settings = ServerSettings::from_environment(environment).map_err(|error| refuse(&error.to_string()))?;
     if let Some(base_path) = given(flags.base_path.as_ref()) {
         settings.set(BASE_PATH, base_path).map_err(|error| refuse(&error.to_string()))?;
@@ -106,7 +122,7 @@ fn checked(
     let of_table = matches.subcommand_matches("serve").map(only_with_table).unwrap_or_default();
     let key_file = given(flags.key_file.as_ref()).map(PathBuf::from);
     let (listen, place) = (flags.listen.clone(), place(flags, &of_table)?);
-    Ok(Arguments::Serve(ServeArguments { listen, place, key_file, settings }))
+    Ok(Arguments::Serve(Box::new(ServeArguments { listen, place, key_file, settings })))
 }
 
 /// The flags on the command line that need `--table`. In the environment the same settings may be meant for other

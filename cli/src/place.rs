@@ -1,24 +1,21 @@
-//! Opening the data: an embedded database or a table.
+//! Opening the data: an embedded table or one in DynamoDB.
 
 use crate::arguments::DataPlace;
+use crate::trace::traced;
 use aws_config::{BehaviorVersion, Region};
-use aws_credential_types::Credentials;
-use aws_credential_types::provider::SharedCredentialsProvider;
 use aws_smithy_http_client::tls::Provider;
 use aws_smithy_http_client::tls::rustls_provider::CryptoMode;
-use registrar_embedded::{Embedded, OpenError};
-use registrar_store::{Connection, Runtime, Store, StoreError};
+use registrar_dynamodb::{Connection, DynamoDb};
+use registrar_embedded::{Cached, Folder, ItemCache, Memory};
+use registrar_store::table::Table;
+use registrar_store::{Runtime, Store, StoreError};
 use std::fmt;
+use std::sync::Arc;
 
-/// An endpoint for the SDK. It is never resolved, because calls do not leave the process.
-const EMBEDDED_ENDPOINT: &str = "http://embedded.invalid";
-const EMBEDDED_TABLE: &str = "registrar";
-
-/// A store that is ready for use, with the values that must live as long.
+/// A store that is ready for use. A folder stays locked until the last clone of its store is dropped.
 pub(crate) struct Opened {
     pub(crate) store: Store,
-    /// Holds the lock on the folder.
-    pub(crate) embedded: Option<Embedded>,
+    pub(crate) is_read_only: bool,
 }
 
 impl fmt::Display for DataPlace {
@@ -33,40 +30,34 @@ impl fmt::Display for DataPlace {
 }
 
 impl DataPlace {
-    /// Opens the data. An error is one line.
-    pub(crate) async fn open(&self) -> Result<Opened, String> {
-        match self {
-            Self::Folder(folder) => embedded(Embedded::open(folder)).await,
-            Self::Memory => embedded(Embedded::in_memory()).await,
-            Self::Table { name, endpoint, region, create } => {
-                let store = Store::connect(connection(name, endpoint.clone(), region.clone()).await, Runtime::system());
-                let failed = |error: StoreError| format!("table {name}: {error}");
-                prepare(&store, *create).await.map_err(failed)?;
-                Ok(Opened { store, embedded: None })
+    /// Opens the data, with a cache of `cache_bytes` if no other process can write to it. An error is one line.
+    pub(crate) async fn open(&self, cache_bytes: usize) -> Result<Opened, String> {
+        let (table, is_read_only): (Arc<dyn Table>, bool) = match self {
+            Self::Folder(folder) => {
+                let folder = Folder::open(folder).map_err(|error| error.to_string())?;
+                let is_read_only = folder.is_read_only();
+                (cached(Arc::new(folder), cache_bytes), is_read_only)
             }
-        }
+            Self::Memory => (cached(Arc::new(Memory::new().map_err(|error| error.to_string())?), cache_bytes), false),
+            Self::Table { name, endpoint, region, .. } => {
+                let connection = connection(name, endpoint.clone(), region.clone()).await;
+                (Arc::new(DynamoDb::connect(connection, &Runtime::system())), false)
+            }
+        };
+        let store = Store::new(traced(table), Runtime::system());
+        let create = matches!(self, Self::Table { create: true, .. });
+        prepare(&store, create).await.map_err(|error| format!("{self}: {error}"))?;
+        Ok(Opened { store, is_read_only })
     }
 }
 
-async fn embedded(opened: Result<Embedded, OpenError>) -> Result<Opened, String> {
-    let embedded = opened.map_err(|error| error.to_string())?;
-    // The embedded database checks no credentials, but the SDK signs every call.
-    let credentials = Credentials::new("embedded", "embedded", None, None, "embedded");
-    let connection = Connection {
-        table: EMBEDDED_TABLE.to_owned(),
-        endpoint: Some(EMBEDDED_ENDPOINT.to_owned()),
-        region: None,
-        credentials: Some(SharedCredentialsProvider::new(credentials)),
-        http_client: Some(embedded.http_client()),
-    };
-    let store = Store::connect(connection, Runtime::system());
-    prepare(&store, true).await.map_err(|error| error.to_string())?;
-    Ok(Opened { store, embedded: Some(embedded) })
+fn cached(table: Arc<dyn Table>, bytes: usize) -> Arc<dyn Table> {
+    if bytes == 0 { table } else { Arc::new(Cached { table, cache: Arc::new(ItemCache::new(bytes)) }) }
 }
 
 async fn prepare(store: &Store, create: bool) -> Result<(), StoreError> {
     if create {
-        // A table that can be read needs no `DescribeTable`, for which an embedded database counts its items.
+        // A table that can be read is there, and the process then needs no right to create one.
         match store.check_layout(false).await {
             Err(StoreError::Refused(_)) => store.create_table().await?,
             read => read?,

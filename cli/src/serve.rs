@@ -5,7 +5,6 @@ use crate::connection::Acceptor;
 use crate::long_work::{LongWork, ThreadScheduler};
 use crate::shutdown::Signals;
 use hyper_util::server::graceful::GracefulShutdown;
-use registrar_embedded::Embedded;
 use registrar_http::{parse_key_file, service};
 use registrar_registry::Registry;
 use registrar_store::Keyring;
@@ -27,20 +26,17 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
     let listener = TcpListener::bind(&listen).await.map_err(|error| format!("cannot listen on {listen}: {error}"))?;
     let address = listener.local_addr().map_err(|error| format!("cannot listen on {listen}: {error}"))?;
     let signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
-    let opened = place.open().await?;
+    let opened = place.open(settings.registry.item_cache_bytes).await?;
     let registry =
         Registry::new(opened.store.with_keys(keys), settings.registry).with_scheduler(Arc::new(ThreadScheduler));
     let long_work =
         LongWork::new(&settings.http.transport).map_err(|error| format!("cannot start threads: {error}"))?;
     let acceptor = Acceptor::new(service(registry, settings.http.clone()), &settings.http, long_work);
-    let read_only = opened.embedded.as_ref().is_some_and(Embedded::is_read_only);
-    let note = if read_only { " (read-only)" } else { "" };
+    let note = if opened.is_read_only { " (read-only)" } else { "" };
     let ready = format!("registrar {} listening on http://{address}, data {place}{note}", env!("CARGO_PKG_VERSION"));
     // A closed stdout is no reason not to serve.
     let _ = writeln!(std::io::stdout(), "{ready}");
     accept(listener, acceptor, signals).await;
-    // Only now may another process take the folder.
-    drop(opened.embedded);
     Ok(())
 }
 

@@ -25,13 +25,14 @@ MAY_USE = {
     "registrar-java-regex": set(),
     "registrar-formats": {"registrar-java-regex", "registrar-model"},
     "registrar-store": {"registrar-model"},
-    "registrar-embedded": set(),
+    "registrar-dynamodb": {"registrar-store"},
+    "registrar-embedded": {"registrar-store"},
     "registrar-registry": {"registrar-formats", "registrar-store", "registrar-model"},
     "registrar-http": {"registrar-registry", "registrar-formats", "registrar-store", "registrar-model"},
-    "registrar-lambda": {"registrar-http", "registrar-registry", "registrar-store", "registrar-model"},
+    "registrar-lambda": {"registrar-dynamodb", "registrar-http", "registrar-registry", "registrar-store", "registrar-model"},
     "registrar-read": {"registrar-lambda", "registrar-http", "registrar-registry", "registrar-store"},
     "registrar-write": {"registrar-lambda", "registrar-http", "registrar-registry", "registrar-store"},
-    "registrar": {"registrar-embedded", "registrar-http", "registrar-registry", "registrar-store", "registrar-model"},
+    "registrar": {"registrar-dynamodb", "registrar-embedded", "registrar-http", "registrar-registry", "registrar-store", "registrar-model"},
 }
 # The other crates that these may use, because they only compute. A crate that is not named here has no such limit.
 MAY_USE_OTHERS = {

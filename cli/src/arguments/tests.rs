@@ -4,7 +4,8 @@ use super::*;
 
 fn serve(arguments: &[&str]) -> Result<ServeArguments, clap::Error> {
     let line = ["registrar", "serve"].iter().chain(arguments).map(std::ffi::OsString::from);
-    checked(line, |_| None).map(|Arguments::Serve(arguments)| arguments)
+    let Arguments::Serve(arguments) = checked(line, |_| None)? else { panic!("another command") };
+    Ok(*arguments)
 }
 
 fn table(name: &str, endpoint: Option<&str>, region: Option<&str>, create: bool) -> DataPlace {

@@ -2,8 +2,9 @@
 //!
 //! ```text
 //! DIR/lock           locked while a process has the data open; empty
-//! DIR/format         one line, "registrar-data 1": written before the database, checked at every start
-//! DIR/registrar.db   the database, with SQLite's -wal and -shm files beside it
+//! DIR/format         one line, "registrar-data 2": checked at every start
+//! DIR/items.db       the database, with SQLite's -wal and -shm files beside it
+//! DIR/registrar.db   the database of format 1, if the folder was made by registrar 0.1.0
 //! ```
 
 use std::fs::{self, File, OpenOptions, TryLockError};
@@ -15,13 +16,13 @@ use crate::error::OpenError;
 const LOCK: &str = "lock";
 const FORMAT: &str = "format";
 const NEW_FORMAT: &str = "format.new";
-const DATABASE: &str = "registrar.db";
-const LOG: &str = "registrar.db-wal";
+const DATABASE: &str = "items.db";
+const FIRST_DATABASE: &str = "registrar.db";
 
 /// The first word of the format file.
 const FORMAT_NAME: &str = "registrar-data";
 /// The format that this program writes, and the newest that it reads.
-const FORMAT_NUMBER: u32 = 1;
+const FORMAT_NUMBER: u32 = 2;
 
 /// A locked folder. Until the value is dropped, no other process opens it (or, for a read-only folder, writes to it).
 #[derive(Debug)]
@@ -32,18 +33,17 @@ pub(crate) struct DataDir {
     _lock: Option<File>,
 }
 
-/// What this process may do with a folder.
-#[derive(Debug)]
-pub(crate) enum Claim {
-    /// Read and write.
-    Whole(DataDir),
-    /// Read only.
-    ReadOnly(DataDir),
+/// The formats that this program reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Format {
+    /// That of registrar 0.1.0, which is taken over.
+    First,
+    Current,
 }
 
 impl DataDir {
-    /// Creates the folder if it is missing, locks it, and checks or writes its format file.
-    pub(crate) fn claim(dir: &Path) -> Result<Claim, OpenError> {
+    /// Creates the folder if it is missing, and locks it.
+    pub(crate) fn claim(dir: &Path) -> Result<Self, OpenError> {
         // Absolute, because `SQLite` takes a relative name such as `file:x` for a URI.
         let dir = std::path::absolute(dir).map_err(|e| OpenError::io(dir, "find the folder", e))?;
         create_durably(&dir)?;
@@ -51,17 +51,15 @@ impl DataDir {
         match OpenOptions::new().create(true).truncate(false).write(true).open(&path) {
             Ok(file) => {
                 locked(&dir, file.try_lock())?;
-                let claimed = Self { dir, read_only: false, _lock: Some(file) };
-                claimed.check_format()?;
-                Ok(Claim::Whole(claimed))
+                Ok(Self { dir, read_only: false, _lock: Some(file) })
             }
-            Err(e) if forbids_writing(&e) && dir.join(DATABASE).exists() => Self::claim_to_read(dir),
+            Err(e) if forbids_writing(&e) && has_database(&dir)? => Self::claim_to_read(dir),
             Err(e) => Err(OpenError::io(&path, "open the lock file", e)),
         }
     }
 
     /// Several processes may read at once. A process that writes excludes all others.
-    fn claim_to_read(dir: PathBuf) -> Result<Claim, OpenError> {
+    fn claim_to_read(dir: PathBuf) -> Result<Self, OpenError> {
         let path = dir.join(LOCK);
         let lock = match File::open(&path) {
             Ok(file) => {
@@ -71,9 +69,19 @@ impl DataDir {
             Err(e) if e.kind() == io::ErrorKind::NotFound => None,
             Err(e) => return Err(OpenError::io(&path, "open the lock file", e)),
         };
-        let claimed = Self { dir, read_only: true, _lock: lock };
-        claimed.check_format()?;
-        Ok(Claim::ReadOnly(claimed))
+        Ok(Self { dir, read_only: true, _lock: lock })
+    }
+
+    /// An existing folder, to read it beside a process that may write to it.
+    pub(crate) fn visit(dir: &Path) -> Result<Self, OpenError> {
+        let dir = std::path::absolute(dir).map_err(|e| OpenError::io(dir, "find the folder", e))?;
+        if !has_database(&dir)? {
+            return Err(OpenError::unusable(&dir, "holds no data of registrar"));
+        }
+        match OpenOptions::new().write(true).open(dir.join(LOCK)) {
+            Err(e) if forbids_writing(&e) => Self::claim_to_read(dir),
+            _ => Ok(Self { dir, read_only: false, _lock: None }),
+        }
     }
 
     pub(crate) const fn is_read_only(&self) -> bool {
@@ -89,16 +97,18 @@ impl DataDir {
         self.dir.join(DATABASE)
     }
 
-    /// The URI by which `SQLite` opens the database without writing. Without a write-ahead log the file cannot change
-    /// (`immutable`); with one, the content of the log is read as well.
-    pub(crate) fn database_to_read(&self) -> Result<String, OpenError> {
-        let file = self.database();
-        let Some(name) = file.to_str() else {
-            return Err(OpenError::database(Some(&self.dir), "the name of the folder is not UTF-8"));
-        };
-        let log = fs::metadata(self.dir.join(LOG)).map(|log| log.len()).unwrap_or_default();
+    /// The file of the database of format 1.
+    pub(crate) fn first_database(&self) -> PathBuf {
+        self.dir.join(FIRST_DATABASE)
+    }
+
+    /// The URI by which `SQLite` reads a database of this folder. In a read-only folder it cannot make the files of a
+    /// write-ahead log, and without a log it needs none (`immutable`).
+    pub(crate) fn uri(&self, file: &Path) -> Result<String, OpenError> {
+        let name = file.to_str().ok_or_else(|| OpenError::unusable(&self.dir, "has a name that is not UTF-8"))?;
+        let is_fixed = self.read_only && !fs::metadata(format!("{name}-wal")).is_ok_and(|log| log.len() > 0);
         let escaped = name.replace('%', "%25").replace('?', "%3f").replace('#', "%23");
-        Ok(format!("file:{escaped}?{}", if log == 0 { "immutable=1" } else { "mode=ro" }))
+        Ok(format!("file://{escaped}?{}", if is_fixed { "immutable=1" } else { "mode=ro" }))
     }
 
     /// Makes the names of new files in the folder outlive a power failure.
@@ -106,40 +116,52 @@ impl DataDir {
         sync_folder(&self.dir).map_err(|e| OpenError::io(&self.dir, "sync the folder", e))
     }
 
-    fn check_format(&self) -> Result<(), OpenError> {
+    /// The format of the folder. A new folder gets the current one.
+    pub(crate) fn format(&self) -> Result<Format, OpenError> {
         let file = self.dir.join(FORMAT);
-        match fs::read_to_string(&file) {
-            Ok(text) => check_format_text(&file, &self.dir, &text),
-            Err(e) if e.kind() == io::ErrorKind::NotFound && self.read_only => Err(OpenError::no_format(&self.dir)),
-            Err(e) if e.kind() == io::ErrorKind::NotFound => self.write_first_format(),
-            Err(e) if e.kind() == io::ErrorKind::InvalidData => Err(OpenError::unknown_format(&file)),
-            Err(e) => Err(OpenError::io(&file, "read the format file", e)),
+        let format = match fs::read_to_string(&file) {
+            Ok(text) => check_format_text(&file, &self.dir, &text)?,
+            Err(e) if e.kind() == io::ErrorKind::InvalidData => return Err(OpenError::unknown_format(&file)),
+            Err(e) if e.kind() != io::ErrorKind::NotFound => {
+                return Err(OpenError::io(&file, "read the format file", e));
+            }
+            // The file of another program, or a backup that did not end.
+            Err(_) if has_database(&self.dir)? => return Err(OpenError::no_format(&self.dir)),
+            Err(_) => return self.write_format().map(|()| Format::Current),
+        };
+        // An empty table in its place would give out every id again.
+        if format == Format::Current && !self.database().exists() && self.first_database().exists() {
+            return Err(OpenError::unusable(
+                &self.dir,
+                "was taken over from registrar 0.1.0, but its items.db is missing",
+            ));
         }
+        Ok(format)
     }
 
-    /// The format file is written before the database, so a database without one was made by another program.
-    fn write_first_format(&self) -> Result<(), OpenError> {
-        match self.database().try_exists() {
-            Ok(false) => self.write_format().map_err(|e| OpenError::io(&self.dir, "write the format file", e)),
-            Ok(true) => Err(OpenError::no_format(&self.dir)),
-            Err(e) => Err(OpenError::io(&self.dir, "look into the folder", e)),
-        }
-    }
-
-    fn write_format(&self) -> io::Result<()> {
+    /// Says, in one atomic step, that the folder has the current format.
+    pub(crate) fn write_format(&self) -> Result<(), OpenError> {
+        let failed = |e| OpenError::io(&self.dir, "write the format file", e);
         let fresh = self.dir.join(NEW_FORMAT);
-        let mut file = File::create(&fresh)?;
-        writeln!(file, "{FORMAT_NAME} {FORMAT_NUMBER}")?;
-        file.sync_all()?;
-        fs::rename(&fresh, self.dir.join(FORMAT))?;
-        sync_folder(&self.dir)
+        let mut file = File::create(&fresh).map_err(failed)?;
+        writeln!(file, "{FORMAT_NAME} {FORMAT_NUMBER}").and_then(|()| file.sync_all()).map_err(failed)?;
+        tracing::trace!(step = "format written");
+        fs::rename(&fresh, self.dir.join(FORMAT)).map_err(failed)?;
+        tracing::trace!(step = "format renamed");
+        self.sync()
     }
 }
 
-fn check_format_text(file: &Path, dir: &Path, text: &str) -> Result<(), OpenError> {
+fn has_database(dir: &Path) -> Result<bool, OpenError> {
+    let has = |name| dir.join(name).try_exists().map_err(|e| OpenError::io(dir, "look into the folder", e));
+    Ok(has(DATABASE)? || has(FIRST_DATABASE)?)
+}
+
+fn check_format_text(file: &Path, dir: &Path, text: &str) -> Result<Format, OpenError> {
     let number = text.trim_end().strip_prefix(FORMAT_NAME).and_then(|rest| rest.strip_prefix(' '));
     match number.map(str::parse::<u32>) {
-        Some(Ok(FORMAT_NUMBER)) => Ok(()),
+        Some(Ok(1)) => Ok(Format::First),
+        Some(Ok(FORMAT_NUMBER)) => Ok(Format::Current),
         Some(Ok(newer)) if newer > FORMAT_NUMBER => {
             Err(OpenError::newer_format(dir, format!("format {newer}, this one reads {FORMAT_NUMBER}")))
         }

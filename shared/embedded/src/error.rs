@@ -20,6 +20,7 @@ enum OpenErrorKind {
     NoFormat,
     Io { doing: &'static str, cause: io::Error },
     Database(String),
+    Unusable(String),
 }
 
 impl OpenError {
@@ -52,8 +53,14 @@ impl OpenError {
         Self::at(path, OpenErrorKind::Io { doing, cause })
     }
 
-    pub(crate) fn database(place: Option<&Path>, cause: &str) -> Self {
-        Self { place: place.map(Path::to_owned), kind: OpenErrorKind::Database(one_line(cause)) }
+    /// `why` follows the name of the place.
+    pub(crate) fn unusable(place: &Path, why: &str) -> Self {
+        Self::at(place, OpenErrorKind::Unusable(one_line(why)))
+    }
+
+    pub(crate) fn sqlite(place: Option<&Path>, error: &rusqlite::Error) -> Self {
+        let cause = crate::disk::message(error).map_or_else(|| one_line(&error.to_string()), str::to_owned);
+        Self { place: place.map(Path::to_owned), kind: OpenErrorKind::Database(cause) }
     }
 
     fn at(place: &Path, kind: OpenErrorKind) -> Self {
@@ -74,6 +81,7 @@ impl fmt::Display for OpenError {
         }
         match &self.kind {
             OpenErrorKind::InUse => f.write_str("is in use by another registrar process"),
+            OpenErrorKind::Unusable(why) => f.write_str(why),
             OpenErrorKind::NotAFolder => f.write_str("is not a folder"),
             OpenErrorKind::NewerFormat(found) => {
                 write!(f, "was written by a newer registrar ({found}); this version cannot read it and left it alone")

@@ -1,5 +1,6 @@
 //! Hashes of contents: Confluent's guid, and the registry's own keys.
 
+use crate::NamedText;
 use md5::{Digest as _, Md5};
 use registrar_model::{
     EnableAt, Guid, JavaString, Metadata, Reference, Rule, RuleSet, SchemaContent, SchemaType, Sha256Hash,
@@ -57,13 +58,27 @@ fn texts_of_rule(rule: &Rule) -> impl Iterator<Item = &str> {
 /// The hash of a content, by which it has one id in a context. Different contents have different hashes, also where one
 /// has null and the other is empty.
 pub fn content_hash(content: &SchemaContent) -> Sha256Hash {
-    let mut hash = Fields::new("registrar content 1");
+    content_fields("registrar content 1", content).finish()
+}
+
+/// The hash of all that parsing and hashing read: a content, and the texts that it refers to. It is never stored.
+pub fn source_hash(content: &SchemaContent, referenced: &[NamedText]) -> Sha256Hash {
+    let mut hash = content_fields("source", content);
+    for other in referenced {
+        hash.text(&other.name);
+        hash.text(&other.text);
+    }
+    hash.finish()
+}
+
+fn content_fields(domain: &str, content: &SchemaContent) -> Fields {
+    let mut hash = Fields::new(domain);
     hash.text(content.schema_type.name());
     hash.text(&content.text);
     hash.references(&content.references);
     hash.metadata(content.metadata.as_ref());
     hash.rule_set(content.rule_set.as_ref());
-    hash.finish()
+    hash
 }
 
 /// The hash by which equal contents are found (rest-api.md §6.2), over a schema's equality text. It leaves out of

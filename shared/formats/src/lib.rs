@@ -51,10 +51,10 @@ pub use compatibility::{compatibility, compatibility_with, compatibility_within}
 pub use difference::{Difference, DifferenceKind};
 pub use error::SchemaError;
 pub use extent::{Extent, extent, json_extent};
-pub use fingerprint::{content_hash, equality_hash, guid};
+pub use fingerprint::{content_hash, equality_hash, guid, source_hash};
 pub use input::{NamedText, Strictness};
 pub use json_text::MAX_DEPTH as MAX_NESTING;
 pub use protobuf::Rules as ProtobufRules;
 pub use reported::{MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
-pub use schema::{Schema, parse};
+pub use schema::{Schema, parse, parse_once};
 pub use tags::{EntityKind, TagEdit, TaggedEntity};

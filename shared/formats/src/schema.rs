@@ -33,7 +33,31 @@ pub fn parse(
     }
 }
 
+/// As [`parse`] with [`Strictness::Existing`], for a text that may be needed as a new schema, too ([`Schema::as_new`]). A text
+/// that the strict rules refuse is read twice.
+///
+/// # Errors
+/// Those of [`parse`].
+pub fn parse_once(schema_type: SchemaType, text: &str, references: &[NamedText]) -> Result<Schema, SchemaError> {
+    if schema_type == SchemaType::Avro
+        && let Ok(strict) = avro::AvroSchema::parse(text, references.into(), Strictness::New)
+        && let Some(lenient) = strict.under(Strictness::Existing)
+    {
+        return Ok(Schema::Avro(lenient));
+    }
+    parse(schema_type, text, references, Strictness::Existing)
+}
+
 impl Schema {
+    /// What [`parse`] gives for the same text with [`Strictness::New`], if that is known without reading it again.
+    pub fn as_new(&self) -> Option<Self> {
+        match self {
+            Self::Avro(schema) => schema.under(Strictness::New).map(Self::Avro),
+            Self::Json(_) => None,
+            Self::Protobuf(_) => Some(self.clone()),
+        }
+    }
+
     /// The language of the schema.
     pub fn schema_type(&self) -> SchemaType {
         match self {
@@ -60,6 +84,19 @@ impl Schema {
             Self::Json(schema) => schema.text(),
             Self::Protobuf(schema) => schema.text(),
         }
+    }
+
+    /// An estimate of the bytes of memory that the schema takes once it was compared. `source_bytes` is the length of its text and
+    /// those that it refers to. Names and texts that the model repeats are counted, since they can be far longer than the source.
+    pub fn memory(&self, source_bytes: usize) -> usize {
+        /// What a tree of ordinary fields takes for each byte of its source.
+        const GROWTH: usize = 16;
+        let repeated = match self {
+            Self::Avro(schema) => schema.name_bytes(),
+            Self::Json(schema) => schema.model_bytes(),
+            Self::Protobuf(_) => 0,
+        };
+        GROWTH * source_bytes + self.text().len() + 2 * repeated
     }
 
     /// The schema whose [`text`](Self::text) is the normalized one.

@@ -120,5 +120,8 @@ pub(crate) type Answer = Result<Bytes, Failure>;
 
 /// A JSON answer.
 pub(crate) fn json(body: &impl Serialize) -> Answer {
-    serde_json::to_vec(body).map(Bytes::from).map_err(|error| Failure::Internal(error.to_string()))
+    // Most answers fit, and are not copied while they grow.
+    let mut text = Vec::with_capacity(1_024);
+    serde_json::to_writer(&mut text, body).map_err(|error| Failure::Internal(error.to_string()))?;
+    Ok(text.into())
 }

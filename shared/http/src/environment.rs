@@ -52,6 +52,7 @@ impl fmt::Display for SettingError {
 impl std::error::Error for SettingError {}
 
 const BOOLEAN: &str = "true or false";
+const COUNT_OR_NONE: &str = "a whole number, 0 or more";
 const COUNT: &str = "a whole number above 0";
 
 /// The variables a server reads (rest-api.md appendix C, and limits of our own).
@@ -339,6 +340,24 @@ pub static VARIABLES: &[Variable] = &[
         values: COUNT,
         meaning: "maximum page size of the list of contexts; default 2147483647 [context.search.max.limit]",
         set: |settings, value| set(&mut settings.http.context_limits.max, limit(value)),
+    },
+    Variable {
+        name: "REGISTRAR_CACHE_BYTES",
+        values: COUNT_OR_NONE,
+        meaning: "memory for items of the embedded table, 0 for no cache; default 64000000",
+        set: |settings, value| set(&mut settings.registry.item_cache_bytes, value.parse().ok()),
+    },
+    Variable {
+        name: "REGISTRAR_SCHEMA_CACHE_BYTES",
+        values: COUNT_OR_NONE,
+        meaning: "memory for texts, hashes and parsed schemas, 0 for no cache; default 64000000",
+        set: |settings, value| set(&mut settings.registry.schema_cache_bytes, value.parse().ok()),
+    },
+    Variable {
+        name: "REGISTRAR_SCHEMA_MAX_AGE_SECONDS",
+        values: "a whole number from 0 to 3600",
+        meaning: "how long a client may use an answer of /schemas/ids/{id}/schema without asking again; default 0",
+        set: |settings, value| set(&mut settings.http.schema_max_age, value.parse().ok().filter(|&age| age <= 3_600)),
     },
     Variable {
         name: "REGISTRAR_CLUSTER_ID",

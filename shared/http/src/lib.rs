@@ -6,6 +6,7 @@
 
 mod body;
 mod body_types;
+mod caching;
 mod call;
 mod context_prefix;
 mod dto;

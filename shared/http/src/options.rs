@@ -37,6 +37,8 @@ pub struct HttpOptions {
     pub transport: Transport,
     /// Whether answers are compressed for clients that ask.
     pub gzip: bool,
+    /// The `max-age` of the text of a schema id, in seconds; 0 for none.
+    pub schema_max_age: u32,
     /// Headers that every answer has besides its own.
     pub response_headers: ResponseHeaders,
     /// The other origins whose web pages may call the registry.
@@ -77,6 +79,7 @@ impl Default for HttpOptions {
             max_bytes_in_flight: 32_000_000,
             transport: Transport::default(),
             gzip: true,
+            schema_max_age: 0,
             response_headers: ResponseHeaders::default(),
             allowed_origins: AllowedOrigins::default(),
             legacy_conflict_code: false,

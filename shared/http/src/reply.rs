@@ -2,7 +2,7 @@
 
 use crate::error::{ErrorBody, Refusal};
 use crate::response_headers::add;
-use crate::{HttpOptions, encoding, media_type, request_id};
+use crate::{HttpOptions, caching, encoding, media_type, request_id};
 use bytes::Bytes;
 use http::header::{ALLOW, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, VARY};
 use http::request::Parts;
@@ -13,6 +13,8 @@ pub(crate) struct Reply {
     status: StatusCode,
     media_type: &'static str,
     allow: Option<String>,
+    /// Seconds; 0 for none.
+    max_age: u32,
     body: Bytes,
 }
 
@@ -24,7 +26,7 @@ impl Reply {
 
     /// A success.
     pub(crate) fn success(status: StatusCode, media_type: &'static str, body: Bytes) -> Self {
-        Self { status, media_type, allow: None, body }
+        Self { status, media_type, allow: None, max_age: 0, body }
     }
 
     /// The answer to OPTIONS.
@@ -56,7 +58,7 @@ impl Reply {
     fn of_body(parts: &Parts, status: StatusCode, body: &ErrorBody) -> Self {
         // A number and a string always serialise.
         let body = serde_json::to_vec(body).unwrap_or_default();
-        Self { status, media_type: negotiated(&parts.headers), allow: None, body: Bytes::from(body) }
+        Self { status, media_type: negotiated(&parts.headers), allow: None, max_age: 0, body: Bytes::from(body) }
     }
 
     /// The length of the body in bytes.
@@ -68,14 +70,18 @@ impl Reply {
         Self { allow: Some(methods), ..self }
     }
 
+    pub(crate) fn max_age(self, seconds: u32) -> Self {
+        Self { max_age: seconds, ..self }
+    }
+
     pub(crate) fn media_type(self, media_type: &'static str) -> Self {
         Self { media_type, ..self }
     }
 
     /// Adds the headers, compresses the body if the client asks for it, and leaves an answer to HEAD without a body. The
     /// operator's headers come first, so that they replace none of the server's own.
-    pub(crate) fn finish(self, parts: &Parts, options: &HttpOptions) -> Response<Bytes> {
-        let mut headers = HeaderMap::with_capacity(5);
+    pub(crate) fn finish(mut self, parts: &Parts, options: &HttpOptions) -> Response<Bytes> {
+        let mut headers = HeaderMap::with_capacity(6);
         options.response_headers.write(&mut headers, SystemTime::now());
         if self.status != StatusCode::NO_CONTENT {
             headers.insert(CONTENT_TYPE, HeaderValue::from_static(self.media_type));
@@ -86,15 +92,25 @@ impl Reply {
         }
         let mut body = self.body;
         options.allowed_origins.write(parts, &mut headers);
+        let is_cacheable = self.status == StatusCode::OK && matches!(parts.method, Method::GET | Method::HEAD);
         if options.gzip && body.len() >= encoding::MIN_BYTES {
-            add(&mut headers, VARY, HeaderValue::from_static("accept-encoding"));
+            if !is_cacheable {
+                add(&mut headers, VARY, HeaderValue::from_static("accept-encoding"));
+            }
             let wanted = encoding::accepts_gzip(&parts.headers);
             if let Some(compressed) = wanted.then(|| encoding::gzip(&body)).flatten() {
                 headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
                 body = compressed;
             }
         }
-        if parts.method == Method::HEAD {
+        if is_cacheable {
+            caching::describe(&parts.headers, &body, self.max_age, &mut headers);
+        }
+        if is_cacheable && caching::is_known(&parts.headers, &headers) {
+            (self.status, body) = (StatusCode::NOT_MODIFIED, Bytes::new());
+            headers.remove(CONTENT_TYPE);
+            headers.remove(CONTENT_ENCODING);
+        } else if parts.method == Method::HEAD {
             headers.insert(CONTENT_LENGTH, HeaderValue::from(body.len()));
             body = Bytes::new();
         }

@@ -188,7 +188,8 @@ impl HttpService {
             }
             answer => answer,
         };
-        Ok(Reply::success(route.about.success.status, media_type, answer?))
+        let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
+        Ok(Reply::success(route.about.success.status, media_type, answer?).max_age(max_age))
     }
 
     /// The input of the handler.

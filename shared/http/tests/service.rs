@@ -8,16 +8,18 @@ use aws_smithy_runtime_api::client::http::http_client_fn;
 use bytes::Bytes;
 use http::{Method, Request, Response};
 use http_body_util::BodyExt;
+use registrar_dynamodb::{Connection, DynamoDb};
 use registrar_formats::ProtobufRules;
-use registrar_harness::{in_memory_registry, instant_runtime};
+use registrar_harness::{TestTable, instant_runtime};
 use registrar_http::{Access, HttpOptions, HttpService, service};
 use registrar_registry::{Registry, Settings};
-use registrar_store::{Connection, Store};
+use registrar_store::Store;
 use serde_json::{Value, json};
 use std::convert::Infallible;
+use std::sync::Arc;
 
 async fn registry() -> Registry {
-    in_memory_registry(instant_runtime(1)).await.registry
+    TestTable::Embedded.registry(instant_runtime(1)).await.registry
 }
 
 async fn with(options: HttpOptions) -> HttpService {
@@ -158,13 +160,13 @@ async fn long_answers_are_compressed_for_clients_that_ask() {
         let headers: Vec<_> = asked.map(|value| ("accept-encoding", value)).into_iter().collect();
         let response = send(&service, Method::GET, target, &headers, "").await;
         assert_eq!(response.headers().get("content-encoding").is_some(), compressed, "{asked:?}");
-        assert_eq!(response.headers()["vary"], "accept-encoding");
+        assert_eq!(response.headers()["vary"], "accept, accept-encoding, authorization");
         assert_eq!(response.body().starts_with(&[0x1f, 0x8b]), compressed);
         let switched_off = send(&plain, Method::GET, target, &headers, "").await;
         assert!(switched_off.headers().get("content-encoding").is_none());
     }
     let short = send(&service, Method::GET, "/subjects", &[("accept-encoding", "gzip")], "").await;
-    assert!(short.headers().get("content-encoding").is_none() && short.headers().get("vary").is_none());
+    assert!(short.headers().get("content-encoding").is_none());
 }
 
 #[tokio::test]
@@ -205,7 +207,7 @@ async fn a_panic_is_500_and_the_next_request_is_served() {
         credentials: Some(SharedCredentialsProvider::new(credentials)),
         ..Connection::default()
     };
-    let store = Store::connect(connection, instant_runtime(1));
+    let store = Store::new(Arc::new(DynamoDb::connect(connection, &instant_runtime(1))), instant_runtime(1));
     let service = service(Registry::new(store, Settings::default()), HttpOptions::default());
     for _ in 0..2 {
         let response = send(&service, Method::GET, "/subjects/s/versions", &[("x-request-id", "1")], "").await;
@@ -220,7 +222,7 @@ async fn a_panic_is_500_and_the_next_request_is_served() {
 async fn oneofs_are_compared_by_the_rules_that_are_set() {
     for (rules, compatible) in [(ProtobufRules::Newest, false), (ProtobufRules::UpTo8_3_1, true)] {
         let settings = Settings { protobuf_rules: rules, ..Settings::default() };
-        let store = in_memory_registry(instant_runtime(2)).await.store;
+        let store = TestTable::Embedded.registry(instant_runtime(2)).await.store;
         let service = service(Registry::new(store, settings), HttpOptions::default());
         let message = |oneof: &str, field: &str| {
             let text = format!("syntax = \"proto3\"; message M {{ oneof {oneof} {{ int32 a = 1; {field} b = 2; }} }}");
@@ -232,5 +234,25 @@ async fn oneofs_are_compared_by_the_rules_that_are_set() {
         let verdict = send(&service, Method::POST, target, &[], &message("y", "string")).await;
         let verdict: Value = serde_json::from_slice(verdict.body()).unwrap();
         assert_eq!(verdict, json!({"is_compatible": compatible}), "{rules:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_tag_holds_until_the_answer_changes() {
+    let service = with(HttpOptions::default()).await;
+    let get = async |headers: &[(&'static str, &str)]| send(&service, Method::GET, "/schemas/ids/1", headers, "").await;
+    let body = json!({ "schema": registrar_harness::schemas::record_of(3_000, 1) }).to_string();
+    send(&service, Method::POST, "/subjects/s/versions", &[], &body).await;
+    let first = get(&[]).await;
+    let tag = first.headers()["etag"].to_str().unwrap();
+    for known in [tag, &format!("W/{tag}"), &format!("\"other\" , {tag}")] {
+        let again = get(&[("if-none-match", known)]).await;
+        assert_eq!((again.status().as_u16(), again.body().len()), (304, 0), "{known}");
+        assert_eq!(again.headers()["etag"], tag);
+    }
+    assert_eq!(get(&[("if-none-match", tag), ("accept-encoding", "gzip")]).await.status(), 200, "other bytes");
+    for (delete, status) in [("/subjects/s", 200), ("/subjects/s?permanent=true", 404)] {
+        send(&service, Method::DELETE, delete, &[], "").await;
+        assert_eq!(get(&[("if-none-match", tag)]).await.status(), status, "after {delete}");
     }
 }

@@ -4,7 +4,7 @@
 
 use bytes::Bytes;
 use http::Request;
-use registrar_harness::{in_memory_registry, instant_runtime};
+use registrar_harness::{TestTable, instant_runtime};
 use registrar_http::{ServerSettings, service};
 use serde_json::{Value, json};
 
@@ -14,7 +14,7 @@ type Exchange = (&'static str, &'static str, Value, u16, Value);
 async fn check(name: &str, value: &str, exchanges: Vec<Exchange>) {
     let mut settings = ServerSettings::default();
     settings.set(name, value).unwrap();
-    let registry = in_memory_registry(instant_runtime(1)).await.registry_with(settings.registry);
+    let registry = TestTable::Embedded.registry(instant_runtime(1)).await.registry_with(settings.registry);
     let service = service(registry, settings.http);
     for (method, target, body, status, members) in exchanges {
         let request = Request::builder().method(method).uri(target).body(Bytes::from(body.to_string())).unwrap();

@@ -8,10 +8,10 @@ pub(crate) const VARIABLE: &str = "REGISTRAR_KMS_DATA_KEYS";
 
 /// Decrypts each key with one call of KMS, one after the other: there are several only while keys are being changed. An
 /// error is one line and never shows a key. Without a value there are no keys and no calls.
-pub(crate) async fn read(
+pub(crate) async fn read<'a>(
     value: Option<&str>,
     kms: impl Fn() -> Result<Kms, String>,
-    budget: impl Fn() -> RetryBudget,
+    budget: impl Fn() -> RetryBudget<'a>,
 ) -> Result<Keyring, String> {
     let parts = value.unwrap_or_default().split([',', ' ', '\t', '\n', '\r']).filter(|part| !part.is_empty());
     let mut keys = Vec::new();
@@ -26,7 +26,7 @@ pub(crate) async fn read(
     Keyring::new(keys).map_err(|error| error.to_string())
 }
 
-async fn decrypt(kms: &Kms, ciphertext: &str, mut budget: RetryBudget) -> Result<Vec<u8>, String> {
+async fn decrypt(kms: &Kms, ciphertext: &str, mut budget: RetryBudget<'_>) -> Result<Vec<u8>, String> {
     loop {
         match kms.decrypt(ciphertext).await {
             Ok(secret) => return Ok(secret),

@@ -5,11 +5,13 @@ use crate::{EventConfig, handle_in_time, keys, time};
 use aws_credential_types::Credentials;
 use aws_credential_types::provider::SharedCredentialsProvider;
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
+use registrar_dynamodb::{Connection, DynamoDb};
 use registrar_http::{Access, HttpOptions, HttpService, ServerSettings, service, start_log};
 use registrar_registry::Registry;
-use registrar_store::{Connection, Keyring, Runtime, Store, StoreError};
+use registrar_store::{Keyring, Runtime, Store, StoreError};
 use serde_json::Value;
 use std::fmt;
+use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 /// Lambda gives init 10 seconds, and repeats an init that takes longer.
@@ -53,7 +55,7 @@ async fn init(
     lookup: impl Fn(&str) -> Option<String>,
 ) -> Result<(HttpService, EventConfig), InitError> {
     let settings = ServerSettings::from_environment(&lookup).map_err(|error| InitError(error.to_string()))?;
-    let store = Store::connect(connection(&lookup)?, Runtime::system());
+    let store = Store::new(Arc::new(DynamoDb::connect(connection(&lookup)?, &Runtime::system())), Runtime::system());
     let keys = data_keys(&store, &lookup).await?;
     let store = store.with_keys(keys);
     open(&store, access).await?;

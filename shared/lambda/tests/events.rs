@@ -9,7 +9,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, Response};
-use registrar_harness::{InMemory, in_memory_registry, instant_runtime};
+use registrar_harness::{InMemory, TestTable, instant_runtime};
 use registrar_http::{HttpOptions, HttpService, ServerSettings, service};
 use registrar_lambda::{EventConfig, handle};
 use serde_json::{Value, json};
@@ -36,7 +36,7 @@ fn post(path: &str, body: &Value) -> Request<Bytes> {
 }
 
 async fn filled() -> (InMemory, HttpService) {
-    let memory = in_memory_registry(instant_runtime(1)).await;
+    let memory = TestTable::DynamoDb.registry(instant_runtime(1)).await;
     let fill = service(memory.registry.clone(), HttpOptions::default());
     let wide: Vec<Value> = (0..100).map(|n| json!({"name": format!("field_{n}"), "type": "string"})).collect();
     let wide = json!({"type": "record", "name": "Wide", "fields": wide}).to_string();

@@ -1,6 +1,7 @@
 //! The registry: a store, settings, and the operations in the other files of this crate.
 
 use crate::protocol::SubjectLocks;
+use crate::schema::SchemaCache;
 use crate::{Scheduler, Settings};
 use registrar_store::{Deadline, Store};
 use std::sync::Arc;
@@ -14,6 +15,7 @@ pub(crate) const SIDE_BY_SIDE: usize = 16;
 pub struct Registry {
     pub(crate) store: Store,
     pub(crate) settings: Arc<Settings>,
+    pub(crate) schemas: Arc<SchemaCache>,
     /// Whether the last registration or lookup was configured to normalize: a guess at the lookup row to read first. A wrong
     /// guess costs a round trip.
     normalizes: Arc<AtomicBool>,
@@ -28,9 +30,11 @@ pub struct Registry {
 impl Registry {
     /// A registry over `store`.
     pub fn new(store: Store, settings: Settings) -> Self {
-        let store = store.with_ids(settings.id_range);
+        let body_bytes = settings.schema_cache_bytes / 8;
+        let store = store.with_ids(settings.id_range).with_body_cache(body_bytes);
         Self {
             store,
+            schemas: Arc::new(SchemaCache::new(settings.schema_cache_bytes - body_bytes)),
             settings: Arc::new(settings),
             normalizes: Arc::default(),
             locks: SubjectLocks::default(),

@@ -1,8 +1,10 @@
 //! Starting an operation again after another writer was faster.
 
 use crate::{Denied, InvalidSchema, Limit, Registry, RegistryError};
+use futures_util::FutureExt;
 use registrar_formats::Exceeded;
-use registrar_store::{Outcome, Plan, PlanError, StoreError};
+use registrar_store::table::Outcome;
+use registrar_store::{Plan, PlanError, StoreError};
 
 /// Why an attempt at an operation ended without its answer.
 #[derive(Debug)]
@@ -69,11 +71,7 @@ impl Registry {
     where
         F: Future<Output = Result<T, Stop>>,
     {
-        let attempt = |()| {
-            let attempt = attempt();
-            async move { (attempt.await, ()) }
-        };
-        self.retry_with(doing, (), attempt).await
+        self.retry_with(doing, (), |()| attempt().map(|outcome| (outcome, ()))).await
     }
 
     /// As [`Registry::retry`], for attempts that leave something behind for the next one.

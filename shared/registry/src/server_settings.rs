@@ -46,6 +46,10 @@ pub struct Settings {
     pub max_check_steps: u64,
     /// Most bytes of schemas that one answer lists.
     pub max_answer_bytes: usize,
+    /// Most bytes of memory for items of an embedded table; 0 for no cache.
+    pub item_cache_bytes: usize,
+    /// Most bytes of memory for what follows from schema texts: stored texts, hashes, parsed schemas; 0 for no cache.
+    pub schema_cache_bytes: usize,
     /// Schema types that can be registered, in the order `GET /schemas/types` lists them.
     pub schema_types: Vec<SchemaType>,
 }
@@ -90,6 +94,8 @@ impl Default for Settings {
             max_values: 120_000,
             max_check_steps: registrar_formats::DEFAULT_STEPS,
             max_answer_bytes: 10_000_000,
+            item_cache_bytes: 64_000_000,
+            schema_cache_bytes: 64_000_000,
             schema_types: SchemaType::ALL.to_vec(),
         }
     }

@@ -11,6 +11,7 @@ use registrar_registry::{
     LookupOptions, RegisterOptions, Registered, Registry, RegistryError, Settings, SubjectFilter, VersionFilter,
     VersionOptions,
 };
+use registrar_store::table::Operation;
 use tokio::task::JoinSet;
 
 use registrar_harness::schemas::{number, record, referring, register, request, subject};
@@ -69,7 +70,7 @@ async fn writers_of_one_process_do_not_overtake_each_other(table: TestTable) {
     let at = registry(table).await;
     let answers = all((0..WRITERS).map(|i| registered(at.registry.clone(), "s".into(), record(i)))).await;
     let calls = at.meter.take().calls;
-    assert_eq!((calls["TransactWriteItems"], calls["UpdateItem"]), (WRITERS, WRITERS), "{calls:?}");
+    assert_eq!((calls[&Operation::Commit], calls[&Operation::Update]), (WRITERS, WRITERS), "{calls:?}");
     let mut ids: Vec<_> = answers.iter().map(|answer| answer.id.get()).collect();
     ids.sort_unstable();
     assert!(ids.into_iter().eq(1..=24));

@@ -11,8 +11,9 @@ use registrar_harness::{InMemory, Point, TestTable, instant_runtime};
 use registrar_model::{ConfigUpdate, Level, SchemaId, Update};
 use registrar_registry::{Denied, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest, Settings};
 use registrar_store::GuardName;
+use registrar_store::table::Operation;
 
-const TRANSACT: &str = "TransactWriteItems";
+const TRANSACT: Operation = Operation::Commit;
 
 /// A table, a registry that may lack a guard, and a registry with all guards.
 struct Stage {

@@ -9,6 +9,7 @@ use registrar_harness::schemas::{record, register, request, subject};
 use registrar_harness::{Fault, InMemory, Point, TestTable, instant_runtime};
 use registrar_model::{IdRange, SchemaId, Update};
 use registrar_registry::{Denied, IdQuery, RegisterOptions, Registry, RegistryError, SchemaRequest, Settings};
+use registrar_store::table::Operation;
 use tokio::task::JoinSet;
 
 async fn made(table: TestTable) -> InMemory {
@@ -100,7 +101,7 @@ async fn writers_at_the_same_time_give_no_id_twice(table: TestTable) {
 async fn a_range_that_has_given_nothing_uses_up_no_other(table: TestTable) {
     let at = made(table).await;
     let (above, below) = (writer(&at, "50-1000"), writer(&at, "1-49"));
-    let mut stop = at.faults.stop_at_nth("UpdateItem", 3, Point::Before);
+    let mut stop = at.faults.stop_at_nth(Operation::Update, 3, Point::Before);
     let fast = async {
         stop.reached().await;
         let id = give(&below, 1).await;
@@ -202,10 +203,11 @@ async fn a_lost_answer_costs_an_id_and_repeats_none(table: TestTable) {
     let at = made(table).await;
     let writer = writer(&at, "7-9");
     assert_eq!(give(&writer, 0).await.unwrap(), 7);
-    at.faults.at_next("UpdateItem", Fault::TimeoutAfter);
+    at.faults.at_next(Operation::Update, Fault::TimeoutAfter);
     assert_eq!(give(&writer, 1).await.unwrap(), 9);
     used_up(give(&writer, 2).await, "7-9");
     audit(&at, 0..3).await;
 }
 
-registrar_harness::over_every_table!(each_writer_gives_ids_of_its_range_until_it_is_used_up, a_range_that_has_given_nothing_uses_up_no_other, a_range_begins_behind_what_is_given_already, imports_raise_the_counter_of_their_own_range_and_no_other, an_id_that_was_lost_with_a_region_never_means_something_else, a_range_costs_no_round_trip, a_lost_answer_costs_an_id_and_repeats_none; parallel writers_at_the_same_time_give_no_id_twice);
+registrar_harness::over_every_table!(each_writer_gives_ids_of_its_range_until_it_is_used_up, a_range_that_has_given_nothing_uses_up_no_other, a_range_begins_behind_what_is_given_already, imports_raise_the_counter_of_their_own_range_and_no_other, an_id_that_was_lost_with_a_region_never_means_something_else, a_range_costs_no_round_trip; parallel writers_at_the_same_time_give_no_id_twice);
+registrar_harness::over_table!(lost_answers_of_dynamodb, DynamoDb: a_lost_answer_costs_an_id_and_repeats_none);

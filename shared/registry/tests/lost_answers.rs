@@ -6,6 +6,7 @@
 use registrar_harness::schemas::{number, record, register, subject};
 use registrar_harness::{Fault, InMemory, TestTable, instant_runtime};
 use registrar_model::Version;
+use registrar_store::table::Operation;
 
 const LOST: [Fault; 2] = [Fault::TimeoutAfter, Fault::InternalErrorAfter];
 
@@ -15,7 +16,7 @@ async fn losing(table: TestTable, fault: Fault) -> InMemory {
     for i in 0..2 {
         register(&at.registry, "s", record(i)).await.unwrap();
     }
-    at.faults.at_next("TransactWriteItems", fault);
+    at.faults.at_next(Operation::Commit, fault);
     at
 }
 
@@ -51,4 +52,5 @@ async fn of_a_subject_that_is_deleted(table: TestTable) {
     }
 }
 
-registrar_harness::over_every_table!(of_a_registration, of_a_version_that_is_deleted, of_a_subject_that_is_deleted);
+// The embedded table loses no answers.
+registrar_harness::over_table!(dynamodb, DynamoDb: of_a_registration, of_a_version_that_is_deleted, of_a_subject_that_is_deleted);

@@ -12,6 +12,7 @@ use registrar_registry::{
     InvalidSchema, ReferenceRequest, RegisterOptions, Registry, RegistryError, SchemaRequest, Settings, TagRequest,
     VersionOptions,
 };
+use registrar_store::table::Operation;
 use registrar_store::{ProtocolGuard, ProtocolStep};
 
 /// The registry of another process.
@@ -22,7 +23,7 @@ fn process(at: &InMemory) -> Registry {
 /// Runs `slow` up to its `n`th call of `operation`, then all of `fast`, then the rest of `slow`.
 async fn between<S>(
     at: &InMemory,
-    (operation, n): (&str, usize),
+    (operation, n): (Operation, usize),
     slow: impl Future<Output = S>,
     fast: impl Future<Output = ()>,
 ) -> S {
@@ -41,7 +42,7 @@ async fn no_latest_version_of_a_subject_that_was_not_there(table: TestTable) {
     let at = table.registry(instant_runtime(1)).await;
     let (s, options) = (subject("s"), VersionOptions::default());
     let slow = at.registry.version(&s, VersionSpec::Latest, &options);
-    let answer = between(&at, ("Query", 1), slow, async {
+    let answer = between(&at, (Operation::Range, 1), slow, async {
         register(&process(&at), "s", record(1)).await.unwrap();
     })
     .await;
@@ -54,7 +55,7 @@ async fn no_version_of_a_subject_that_another_writer_deleted(table: TestTable) {
     register(&at.registry, "s", record(1)).await.unwrap();
     at.registry.delete_subject(&s, false).await.unwrap();
     let slow = at.registry.delete_version(&s, number(1), true);
-    let answer = between(&at, ("BatchGetItem", 2), slow, async {
+    let answer = between(&at, (Operation::Batch, 2), slow, async {
         process(&at).delete_subject(&s, true).await.unwrap();
     })
     .await;
@@ -69,7 +70,7 @@ async fn no_latest_version_to_refer_to(table: TestTable) {
     let text = r#"{"type":"record","name":"Holder","fields":[{"name":"reading","type":"Reading"}]}"#;
     let (h, options) = (subject("h"), RegisterOptions::default());
     let slow = at.registry.register(&h, SchemaRequest { references: vec![latest], ..request(text) }, &options);
-    let answer = between(&at, ("BatchGetItem", 2), slow, async {
+    let answer = between(&at, (Operation::Batch, 2), slow, async {
         process(&at).delete_subject(&subject("t"), false).await.unwrap();
     })
     .await;
@@ -86,7 +87,7 @@ async fn no_reference_of_a_deleted_subject(table: TestTable) {
     register(&at.registry, &target, record(1)).await.unwrap();
     at.registry.register(&holder, referring(&target), &RegisterOptions::default()).await.unwrap();
     at.registry.delete_subject(&holder, false).await.unwrap();
-    let mut stop = at.faults.stop_at_nth("TransactWriteItems", 2, Point::Before);
+    let mut stop = at.faults.stop_at_nth(Operation::Commit, 2, Point::Before);
     tokio::select! {
         deleted = at.registry.delete_subject(&holder, true) => panic!("{deleted:?}"),
         () = stop.reached() => {}
@@ -115,10 +116,11 @@ async fn slow_copies(table: TestTable, dropped: Vec<ProtocolGuard>) -> Vec<u32> 
         for _ in 0..2 {
             at.registry.tag_version(&s, number(1), TagRequest::default()).await.unwrap();
         }
-        let answer = between(&at, ("Query", query), slow.tag_version(&s, number(1), TagRequest::default()), async {
-            at.registry.tag_version(&s, number(1), TagRequest::default()).await.unwrap();
-        })
-        .await;
+        let answer =
+            between(&at, (Operation::Range, query), slow.tag_version(&s, number(1), TagRequest::default()), async {
+                at.registry.tag_version(&s, number(1), TagRequest::default()).await.unwrap();
+            })
+            .await;
         versions.push(answer.unwrap().version.get());
     }
     versions

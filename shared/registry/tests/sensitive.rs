@@ -2,7 +2,6 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-use aws_sdk_dynamodb::types::AttributeValue;
 use registrar_harness::schemas::{number, record, record_of, request, subject};
 use registrar_harness::{InMemory, TestTable, instant_runtime};
 use registrar_model::{Config, ConfigUpdate, Metadata, SchemaId, SubjectPrefix, Update};
@@ -10,6 +9,7 @@ use registrar_registry::{
     IdQuery, LookupOptions, RegisterOptions, Registry, RegistryError, SchemaRequest, SchemasQuery, Settings,
     VersionFilter, VersionOptions,
 };
+use registrar_store::table::Value;
 use registrar_store::{DataKey, Keyring, StoreError};
 
 /// A text that occurs nowhere else in these tests.
@@ -57,26 +57,28 @@ fn locked<T: std::fmt::Debug>(result: Result<T, RegistryError>) -> String {
 
 /// Returns every text and every run of bytes in the table, with bodies decompressed.
 async fn raw(at: &InMemory) -> Vec<Vec<u8>> {
-    let mut pages = at.client.scan().table_name("registrar").consistent_read(true).into_paginator().send();
-    let mut found = Vec::new();
-    while let Some(page) = pages.next().await {
-        let items = page.unwrap().items.unwrap_or_default();
-        found.extend(items.into_iter().flatten().flat_map(|(name, value)| parts(&name, &value)));
-    }
-    found
+    at.audit
+        .items()
+        .await
+        .iter()
+        .flat_map(|((pk, sk), item)| {
+            let values = item.attributes().flat_map(|(name, value)| parts(name, &value));
+            values.chain([pk, sk].map(|key| key.clone().into_bytes()))
+        })
+        .collect()
 }
 
-fn parts(name: &str, value: &AttributeValue) -> Vec<Vec<u8>> {
+fn parts(name: &str, value: &Value<'_>) -> Vec<Vec<u8>> {
     match value {
-        AttributeValue::S(text) => vec![text.clone().into_bytes()],
-        AttributeValue::N(_) | AttributeValue::Bool(_) => Vec::new(),
+        Value::Text(text) => vec![text.as_bytes().to_vec()],
+        Value::Number(_) | Value::Flag(_) => Vec::new(),
         // A chunk of a body cannot be decompressed alone.
-        AttributeValue::B(bytes) if name == "bd" => {
+        Value::Binary(bytes) if name == "bd" => {
             let expanded = zstd::bulk::decompress(bytes.as_ref(), 64 << 20).unwrap_or_default();
             vec![bytes.as_ref().to_vec(), expanded]
         }
-        AttributeValue::B(bytes) => vec![bytes.as_ref().to_vec()],
-        other => panic!("{name}: {other:?}"),
+        Value::Binary(bytes) => vec![bytes.as_ref().to_vec()],
+        Value::Unknown => panic!("{name} is unknown"),
     }
 }
 
@@ -207,16 +209,9 @@ async fn a_value_moved_to_another_schema_is_not_opened(table: TestTable) {
     let registry = with_keys(&at, [key("k", 1)]);
     register(&registry, "from", record(1)).await.unwrap();
     register(&registry, "to", record(2)).await.unwrap();
-    let mut pages = at.client.scan().table_name("registrar").consistent_read(true).into_paginator().send();
-    let page = pages.next().await.unwrap().unwrap();
-    let row = |subject: &str| {
-        let pk = AttributeValue::S(format!("./S/{subject}"));
-        let items = page.items().iter();
-        items.clone().find(|item| item["pk"] == pk && item.contains_key("bd")).cloned().unwrap()
-    };
-    let (from, mut to) = (row("from"), row("to"));
-    to.insert("bd".to_owned(), from["bd"].clone());
-    at.client.put_item().table_name("registrar").set_item(Some(to)).send().await.unwrap();
+    let items = at.audit.items().await;
+    let row = |subject: &str| &items[&(format!("./S/{subject}"), "V#0000000001".to_owned())];
+    assert!(at.put_item("./S/to", &row("to").with("bd", row("from").get("bd"))).await);
     assert!(locked(read(&registry, "to").await).contains("'password' does not open"));
     assert_eq!(read(&registry, "from").await.unwrap(), Some(metadata(SECRET)));
 }

@@ -19,7 +19,7 @@ async fn filled(table: TestTable) -> InMemory {
 
 /// Returns how many versions a reader in another process sees.
 async fn seen(at: &InMemory, deleted: bool) -> usize {
-    let reader = at.store_through(instant_runtime(6), |database| database);
+    let reader = registrar_store::Store::new(at.table(), instant_runtime(6));
     let registry = registrar_registry::Registry::new(reader, Settings::default());
     let filter = VersionFilter { deleted, ..VersionFilter::default() };
     match registry.versions(&subject("s"), filter).await {

@@ -1,37 +1,34 @@
 //! Reading and writing single attributes of items.
 
 use crate::StoreError;
-use aws_sdk_dynamodb::types::AttributeValue;
-use aws_smithy_types::Blob;
-use std::collections::HashMap;
-
-/// An item as the SDK hands it over.
-pub(crate) type Item = HashMap<String, AttributeValue>;
+use crate::table::{Item, Value};
+use std::borrow::Cow;
 
 /// A number attribute.
-pub(crate) fn number(value: impl Into<i128>) -> AttributeValue {
-    let value: i128 = value.into();
-    AttributeValue::N(value.to_string())
+pub(crate) fn number(value: impl Into<i128>) -> Value<'static> {
+    Value::Number(value.into())
+}
+
+/// A text attribute.
+pub(crate) fn text(text: impl Into<Cow<'static, str>>) -> Value<'static> {
+    Value::Text(text.into())
 }
 
 /// A binary attribute.
-pub(crate) fn binary(bytes: impl Into<Vec<u8>>) -> AttributeValue {
-    AttributeValue::B(Blob::new(bytes))
+pub(crate) fn binary(bytes: impl Into<Vec<u8>>) -> Value<'static> {
+    Value::Binary(Cow::Owned(bytes.into()))
 }
 
 /// Read access to the attributes of one item, with errors that name the attribute.
 pub(crate) struct Attributes<'a>(pub(crate) &'a Item);
 
 impl<'a> Attributes<'a> {
-    pub(crate) fn text(&self, name: &str) -> Result<&'a str, StoreError> {
+    pub(crate) fn optional_text(&self, name: &str) -> Result<Option<&'a str>, StoreError> {
         match self.0.get(name) {
-            Some(AttributeValue::S(text)) => Ok(text),
+            None => Ok(None),
+            Some(Value::Text(Cow::Borrowed(text))) => Ok(Some(text)),
             other => Err(wrong(name, other)),
         }
-    }
-
-    pub(crate) fn optional_text(&self, name: &str) -> Result<Option<&'a str>, StoreError> {
-        if self.0.contains_key(name) { self.text(name).map(Some) } else { Ok(None) }
     }
 
     /// A number that must be there and fit.
@@ -41,8 +38,8 @@ impl<'a> Attributes<'a> {
 
     pub(crate) fn optional_number<N: TryFrom<u64>>(&self, name: &str) -> Result<Option<N>, StoreError> {
         let Some(value) = self.0.get(name) else { return Ok(None) };
-        let AttributeValue::N(text) = value else { return Err(wrong(name, Some(value))) };
-        let parsed = text.parse::<u64>().ok().and_then(|n| N::try_from(n).ok());
+        let Value::Number(number) = value else { return Err(wrong(name, Some(value))) };
+        let parsed = u64::try_from(number).ok().and_then(|n| N::try_from(n).ok());
         parsed.map(Some).ok_or_else(|| wrong(name, Some(value)))
     }
 
@@ -55,7 +52,7 @@ impl<'a> Attributes<'a> {
     pub(crate) fn flag(&self, name: &str) -> Result<bool, StoreError> {
         match self.0.get(name) {
             None => Ok(false),
-            Some(AttributeValue::Bool(flag)) => Ok(*flag),
+            Some(Value::Flag(flag)) => Ok(flag),
             other => Err(wrong(name, other)),
         }
     }
@@ -67,13 +64,13 @@ impl<'a> Attributes<'a> {
     pub(crate) fn optional_binary(&self, name: &str) -> Result<Option<&'a [u8]>, StoreError> {
         match self.0.get(name) {
             None => Ok(None),
-            Some(AttributeValue::B(blob)) => Ok(Some(blob.as_ref())),
+            Some(Value::Binary(Cow::Borrowed(bytes))) => Ok(Some(bytes)),
             other => Err(wrong(name, other)),
         }
     }
 
     pub(crate) fn optional_digest<const N: usize>(&self, name: &str) -> Result<Option<[u8; N]>, StoreError> {
-        if self.0.contains_key(name) { self.digest(name).map(Some) } else { Ok(None) }
+        if self.0.get(name).is_some() { self.digest(name).map(Some) } else { Ok(None) }
     }
 
     /// Exactly `N` bytes.
@@ -83,7 +80,7 @@ impl<'a> Attributes<'a> {
 }
 
 /// An attribute that is missing or not what this version writes.
-pub(crate) fn wrong(name: &str, found: Option<&AttributeValue>) -> StoreError {
+pub(crate) fn wrong(name: &str, found: Option<Value<'_>>) -> StoreError {
     StoreError::Broken(found.map_or_else(
         || format!("attribute {name} is missing"),
         |value| format!("attribute {name} cannot be read: {value:?}"),

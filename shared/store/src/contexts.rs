@@ -1,13 +1,13 @@
 //! Records of contexts.
 
-use crate::attributes::number;
+use crate::attributes::text;
 use crate::items::ContextItem;
 use crate::items::context::DESCRIPTION;
 use crate::items::head::REVISION;
 use crate::key::Key;
 use crate::retry_budget::NoAnswer;
+use crate::table::{Change, Edit};
 use crate::{ProtocolStep, Store, StoreError};
-use aws_sdk_dynamodb::types::{AttributeValue, ReturnValue};
 use registrar_model::{ContextName, Update};
 
 impl Store {
@@ -22,7 +22,7 @@ impl Store {
         if !self.enabled(ProtocolStep::ContextNote) {
             return Ok(());
         }
-        self.raise(Key::Context(context.clone()), REVISION, number(revision)).await
+        self.raise(Key::Context(context.clone()), REVISION, revision).await
     }
 
     /// Creates a context, or changes the description of an existing one. Returns the record afterwards.
@@ -34,24 +34,13 @@ impl Store {
         context: &ContextName,
         description: Update<String>,
     ) -> Result<ContextItem, StoreError> {
-        let expression = match description {
-            Update::Keep => "SET #revision = if_not_exists(#revision, :none)",
-            Update::Clear => "SET #revision = if_not_exists(#revision, :none) REMOVE #description",
-            Update::Set(_) => "SET #revision = if_not_exists(#revision, :none), #description = :description",
-        };
-        let mut names = vec![("#revision", REVISION)];
-        let mut values = vec![(":none", number(0))];
-        if description != Update::Keep {
-            names.push(("#description", DESCRIPTION));
+        let mut edits = vec![Edit::Add(REVISION, 0)];
+        match description {
+            Update::Keep => {}
+            Update::Clear => edits.push(Edit::Remove(DESCRIPTION)),
+            Update::Set(description) => edits.push(Edit::Set(DESCRIPTION, text(description))),
         }
-        if let Update::Set(text) = description {
-            values.push((":description", AttributeValue::S(text)));
-        }
-        let updated = self.update(Key::Context(context.clone()), |call| {
-            let call = call.update_expression(expression).return_values(ReturnValue::AllNew);
-            let call = names.iter().fold(call, |call, (name, of)| call.expression_attribute_names(*name, *of));
-            values.iter().fold(call, |call, (name, value)| call.expression_attribute_values(*name, value.clone()))
-        });
-        ContextItem::decode(&updated.await.map_err(NoAnswer::of_change)?.unwrap_or_default())
+        let updated = self.update(Key::Context(context.clone()), Change::Update(edits), None).await;
+        Ok(updated.map_err(NoAnswer::of_change)?.as_ref().map(ContextItem::decode).transpose()?.unwrap_or_default())
     }
 }

@@ -115,15 +115,15 @@ impl Store {
     /// its first start.
     #[must_use]
     pub fn for_request(&self, deadline: &Deadline) -> Self {
-        deadline.resume(self.runtime.now());
-        Self { deadline: deadline.clone(), ..self.clone() }
+        deadline.resume(self.runtime().now());
+        Self { deadline: deadline.clone(), shared: Arc::clone(&self.shared) }
     }
 
     /// The result of `work`, which waits for a thread. That time does not count.
     pub async fn untimed<T>(&self, work: impl Future<Output = T>) -> T {
-        self.deadline.counted(self.runtime.now(), |_| {});
+        self.deadline.counted(self.runtime().now(), |_| {});
         let done = work.await;
-        self.deadline.resume(self.runtime.now());
+        self.deadline.resume(self.runtime().now());
         done
     }
 }

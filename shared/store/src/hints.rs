@@ -3,7 +3,7 @@
 
 use crate::items::Target;
 use crate::key::Key;
-use crate::read::key_item;
+use crate::table::Change;
 use crate::{ProtocolStep, Store, StoreError};
 use futures_util::future::try_join_all;
 use registrar_model::{ContextName, SchemaId};
@@ -40,11 +40,7 @@ impl Store {
     }
 
     async fn put_hint(&self, key: Key) -> Result<(), StoreError> {
-        let put = self.retry_call(|| async {
-            let call = self.client.put_item().table_name(&*self.table).set_item(Some(key_item(&key)));
-            call.send().await?;
-            Ok(())
-        });
-        Ok(put.await?)
+        self.update(key, Change::Put(Vec::new()), None).await?;
+        Ok(())
     }
 }

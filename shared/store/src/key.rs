@@ -3,7 +3,9 @@
 //! `%`, `/` and `#` in names are escaped, so no subject or context can form another's key. Keys of a context start
 //! with its dot; the few global ones do not.
 
+use crate::table::{Address, limits};
 use registrar_model::{AssociationType, ContextName, Guid, Resource, SchemaId, Sha256Hash, Subject, TOPIC, Version};
+use std::borrow::Cow;
 
 /// How many identical copies of a scope's settings there are: registrations check one each, so that they do not
 /// conflict with each other on a single item.
@@ -13,7 +15,7 @@ pub const COPIES: u8 = 16;
 pub(crate) const SHARDS: u8 = 4;
 
 /// The part of the registry that a settings item is for.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Scope {
     /// The top level and `.__GLOBAL`, two parts of one item.
     Shared,
@@ -35,7 +37,7 @@ impl Scope {
 }
 
 /// The address of one item.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[allow(missing_docs, reason = "`items` and docs/STORAGE.md say what each item holds")]
 pub enum Key {
     Head(Subject),
@@ -100,9 +102,14 @@ impl Key {
         }
     }
 
-    /// Whether such a key can exist: a longer name than the table takes names nothing.
-    pub(crate) fn fits(&self) -> bool {
-        fits(&self.pk(), &self.sk())
+    /// Both keys.
+    pub fn address(&self) -> Address {
+        Address { pk: self.pk(), sk: self.sk() }
+    }
+
+    /// The address, if an item can have it: a longer name than the table takes names nothing.
+    pub(crate) fn possible_address(&self) -> Option<Address> {
+        Some(self.address()).filter(|address| limits::fits(&address.pk, &address.sk))
     }
 
     /// The sort key.
@@ -135,15 +142,6 @@ impl Key {
     }
 }
 
-/// Whether the table takes such a key, or could hold one that starts so.
-pub(crate) fn fits(pk: &str, sk: &str) -> bool {
-    pk.len() <= MAX_PK_BYTES && sk.len() <= MAX_SK_BYTES
-}
-
-/// Limits of `DynamoDB`.
-const MAX_PK_BYTES: usize = 2_048;
-const MAX_SK_BYTES: usize = 1_024;
-
 pub(crate) const CONTEXTS_PK: &str = "CTX";
 pub(crate) const NAMESPACES_PK: &str = "AS";
 pub(crate) const ASSOCIATION_PREFIX: &str = "A#";
@@ -153,7 +151,7 @@ pub(crate) const USAGE_PREFIX: &str = "U#";
 pub(crate) const COUNTER_PREFIX: &str = "#";
 
 pub(crate) fn subject_pk(subject: &Subject) -> String {
-    format!("{}/S/{}", escape(subject.context().as_str()), escape(subject.name()))
+    [&escape(subject.context().as_str()), "/S/", &escape(subject.name())].concat()
 }
 
 pub(crate) fn resource_name_pk(name: &str) -> String {
@@ -215,11 +213,11 @@ fn fnv1a(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, &byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
 }
 
-fn escape(name: &str) -> String {
-    if !name.contains(['%', '/', '#']) {
-        return name.to_owned();
+fn escape(name: &str) -> Cow<'_, str> {
+    if !name.bytes().any(|byte| matches!(byte, b'%' | b'/' | b'#')) {
+        return name.into();
     }
-    name.replace('%', "%25").replace('/', "%2F").replace('#', "%23")
+    name.replace('%', "%25").replace('/', "%2F").replace('#', "%23").into()
 }
 
 /// Undoes [`escape`].

@@ -1,17 +1,17 @@
-//! The DynamoDB table of the registry: key layout, item codecs, transaction plans and the one retry loop.
+//! The table of the registry: key layout, item codecs, transaction plans and the one retry loop.
 //!
 //! Reads are strongly consistent and typed. Every change is one [`Plan`], a value whose conditions have names, sent as
-//! one `TransactWriteItems`. The protocol behind the plans is `docs/STORAGE.md`. Nothing here can parse a schema.
+//! one transaction of a [`table::Table`]. The protocol behind the plans is `docs/STORAGE.md`.
+//! Nothing here can parse a schema.
 
 mod attributes;
 mod blob;
+mod byte_cache;
 mod codec;
 mod commit;
-mod connect;
 mod contexts;
 mod deadline;
 mod error;
-mod fault;
 mod hints;
 mod items;
 mod key;
@@ -25,10 +25,11 @@ mod read;
 mod retry_budget;
 mod runtime;
 mod sequence;
+mod store;
+pub mod table;
 mod update;
 
-pub use commit::Outcome;
-pub use connect::{Connection, Store};
+pub use byte_cache::ByteCache;
 pub use deadline::{Deadline, TimeLimit};
 pub use error::StoreError;
 pub use items::{
@@ -37,7 +38,7 @@ pub use items::{
 };
 pub use key::{COPIES, Key, Scope};
 pub use keyring::{DataKey, KeyError, Keyring};
-pub use plan::{Action, Change, Edit, Guard, GuardName, Plan, PlanError, Test};
+pub use plan::{Action, Guard, GuardName, Plan, PlanError};
 pub use plans::{
     AssociatedSubject, AssociationChange, ContentKeys, DeletedRow, LookupAfter, NewVersion, Overwritten, PurgeVersion,
     ReferenceTarget, Seen, SettingsChange, SettingsSeen, SoftDeleteVersion, SubjectSettings, change_associations,
@@ -45,7 +46,9 @@ pub use plans::{
     set_subject_settings, soft_delete_subject, soft_delete_version, stored_size, sweep_rows,
 };
 pub use protocol_guard::{PlanName, ProtocolGuard, ProtocolStep};
+pub use quick_cache::Equivalent;
 pub use read::Fetched;
 pub use retry_budget::RetryBudget;
 pub use runtime::{Entropy, Runtime};
 pub use sequence::Counter;
+pub use store::Store;

@@ -3,7 +3,7 @@
 use crate::StoreError;
 use crate::key::Key;
 use crate::protocol_guard::PlanName;
-use aws_sdk_dynamodb::types::AttributeValue;
+use crate::table::{Change, Test};
 
 /// One transaction. At most one action an item, as DynamoDB demands.
 #[derive(Clone, Debug)]
@@ -39,30 +39,6 @@ pub struct Action {
     pub change: Change,
     /// What must hold for the transaction to commit.
     pub guards: Vec<Guard>,
-}
-
-/// How an item changes.
-#[derive(Clone, Debug)]
-pub enum Change {
-    /// Not at all; only its guards count.
-    Check,
-    /// It becomes exactly this.
-    Put(Vec<(&'static str, AttributeValue)>),
-    /// Single attributes change. An absent item is created.
-    Update(Vec<Edit>),
-    /// The item is deleted.
-    Delete,
-}
-
-/// A change of one attribute.
-#[derive(Clone, Debug)]
-pub enum Edit {
-    /// Becomes this value.
-    Set(&'static str, AttributeValue),
-    /// Grows by this; absent counts as 0.
-    Add(&'static str, i64),
-    /// Is removed.
-    Remove(&'static str),
 }
 
 /// A condition with a name.
@@ -113,23 +89,6 @@ pub enum GuardName {
     ContextUnused,
     /// A resource has the associations that were read.
     ResourceSeen,
-}
-
-/// The test of a condition.
-#[derive(Clone, Debug)]
-pub enum Test {
-    /// The item does not exist.
-    Absent,
-    /// An attribute has this value.
-    Is(&'static str, AttributeValue),
-    /// A number attribute has this value, where an absent one is 0.
-    Counts(&'static str, u64),
-    /// A number attribute is lower; absent is 0, but the item must be there.
-    Below(&'static str, u64),
-    /// A number attribute is higher.
-    Above(&'static str, u64),
-    /// The item is there without this attribute, or with it false.
-    Unset(&'static str),
 }
 
 impl Plan {

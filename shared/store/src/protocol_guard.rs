@@ -176,7 +176,7 @@ impl Store {
     /// The same table without some guards. Only for tests that show the purpose of each.
     #[must_use]
     pub fn without(mut self, dropped: impl IntoIterator<Item = ProtocolGuard>) -> Self {
-        self.dropped = Arc::new(dropped.into_iter().collect());
+        Arc::make_mut(&mut self.shared).dropped = dropped.into_iter().collect();
         self
     }
 
@@ -191,7 +191,7 @@ impl Store {
 
     /// Whether a step is taken: always, except in tests that leave it out.
     pub fn enabled(&self, step: ProtocolStep) -> bool {
-        self.dropped.is_empty() || !self.dropped.contains(&ProtocolGuard::Step(step))
+        !self.shared.dropped.contains(&ProtocolGuard::Step(step))
     }
 
     /// Whether a step finds its condition true, or is left out.

@@ -1,41 +1,14 @@
 //! Strongly consistent reads of ranges.
 
-use crate::attributes::{Attributes, Item};
-use crate::fault::Fault;
 use crate::items::{DirectoryEntry, ResourceItem, Usage, VersionRow};
 use crate::key::{self, Key, SHARDS};
-use crate::read::key_item;
-use crate::{ProtocolStep, Store, StoreError};
-use aws_sdk_dynamodb::operation::query::builders::QueryFluentBuilder;
-use aws_sdk_dynamodb::types::AttributeValue;
+use crate::table::{Fault, Item, Range, limits};
+use crate::{Store, StoreError};
 use futures_util::future::try_join_all;
 use registrar_model::{ContextName, Guid, SchemaId, Subject, Version};
 
 /// How many rows a search from the newest reads at first. Mostly the first row is the wanted one.
-const FIRST_ROWS: i32 = 10;
-
-/// A range of one partition: sort keys that start with a prefix.
-#[derive(Clone)]
-pub(crate) struct Range {
-    pk: String,
-    prefix: String,
-    /// Where to go on from, excluded.
-    after: Option<Item>,
-    /// From the end.
-    backward: bool,
-    /// How many items at most.
-    limit: Option<i32>,
-}
-
-impl Range {
-    pub(crate) fn all(pk: String, prefix: impl Into<String>) -> Self {
-        Self { pk, prefix: prefix.into(), after: None, backward: false, limit: None }
-    }
-
-    fn last(pk: String, prefix: impl Into<String>) -> Self {
-        Self { pk, prefix: prefix.into(), after: None, backward: true, limit: Some(1) }
-    }
-}
+const FIRST_ROWS: usize = 10;
 
 impl Store {
     /// Every version row of a subject, ascending. Rows may be newer than a head read before; see `docs/STORAGE.md`.
@@ -57,7 +30,7 @@ impl Store {
         version: Version,
         wanted: impl Fn(&VersionRow) -> bool,
     ) -> Result<Option<Version>, StoreError> {
-        let below = Some(key_item(&Key::Version(subject.clone(), version)));
+        let below = Some(Key::Version(subject.clone(), version).sk());
         let last = Range::last(key::subject_pk(subject), key::VERSION_PREFIX);
         let mut range = Range { after: below, limit: Some(FIRST_ROWS), ..last };
         loop {
@@ -66,9 +39,9 @@ impl Store {
             if let Some(row) = rows.iter().find(|row| wanted(row)) {
                 return Ok(Some(row.version));
             }
-            let more = range.limit.is_some_and(|limit| rows.len() >= limit.unsigned_abs() as usize);
+            let more = range.limit.is_some_and(|limit| rows.len() >= limit);
             let Some(lowest) = rows.last().filter(|_| more) else { return Ok(None) };
-            range.after = Some(key_item(&Key::Version(subject.clone(), lowest.version)));
+            range.after = Some(Key::Version(subject.clone(), lowest.version).sk());
             range.limit = None;
         }
     }
@@ -118,7 +91,7 @@ impl Store {
     /// The contexts that ever held a schema, but the default one, sorted.
     pub async fn contexts(&self) -> Result<Vec<ContextName>, StoreError> {
         let items = self.query(Range::all(key::CONTEXTS_PK.to_owned(), ".")).await?;
-        items.iter().map(|item| context_name(Attributes(item).text("sk")?)).collect()
+        items.iter().map(|item| context_name(item.sort_key())).collect()
     }
 
     /// Where a content has an id, sorted by context and id.
@@ -153,7 +126,7 @@ impl Store {
     /// The namespaces that may have resources, sorted.
     pub async fn namespaces(&self) -> Result<Vec<String>, StoreError> {
         let items = self.query(Range::all(key::NAMESPACES_PK.to_owned(), "=")).await?;
-        items.iter().map(|item| Ok(Attributes(item).text("sk")?.trim_start_matches('=').to_owned())).collect()
+        items.iter().map(|item| Ok(item.sort_key().trim_start_matches('=').to_owned())).collect()
     }
 
     async fn resources(&self, range: Range) -> Result<Vec<ResourceItem>, StoreError> {
@@ -161,63 +134,43 @@ impl Store {
     }
 
     pub(crate) async fn query(&self, range: Range) -> Result<Vec<Item>, StoreError> {
-        if !key::fits(&range.pk, &range.prefix) {
+        if !limits::fits(&range.pk, &range.prefix) {
             return Ok(Vec::new());
         }
-        let (range, begin) = (&range, (range.after.clone(), Vec::new()));
-        let read = self.retry_call_with(begin, |(mut start, mut items)| async move {
-            let outcome = self.read_pages(range, &mut start, &mut items).await;
-            (outcome.map(|()| std::mem::take(&mut items)), (start, items))
+        let read = self.retry_call_with((range, Vec::new()), |(mut range, mut items)| async move {
+            let outcome = self.read_pages(&mut range, &mut items).await;
+            (outcome.map(|()| std::mem::take(&mut items)), (range, items))
         });
         Ok(read.await?)
     }
 
-    /// Reads page after page, until a call fails or there are enough items. `start` is left at the next page.
-    async fn read_pages(&self, range: &Range, start: &mut Option<Item>, items: &mut Vec<Item>) -> Result<(), Fault> {
+    /// Reads page after page, until a call fails or there are enough items. `range` is left at the next page.
+    async fn read_pages(&self, range: &mut Range, items: &mut Vec<Item>) -> Result<(), Fault> {
         loop {
-            let page = self.page(range, start.clone()).send().await?;
-            items.extend(page.items.unwrap_or_default());
-            let next = page.last_evaluated_key.filter(|key| !key.is_empty());
-            let enough = range.limit.is_some_and(|limit| items.len() >= limit.unsigned_abs() as usize);
-            if next.is_none() || enough {
+            let page = self.shared.table.range(range, self.consistency()).await?;
+            limits::check_page(range, &page)?;
+            items.extend(page.items);
+            if page.next.is_none() || range.limit.is_some_and(|limit| items.len() >= limit) {
                 return Ok(());
             }
             // An empty page need not be the last one. But a page that repeats its start key would loop for ever.
-            if next == *start {
+            if page.next == range.after {
                 return Err(Fault::Busy("a range goes on where it was".to_owned()));
             }
-            *start = next;
+            range.after = page.next;
         }
-    }
-
-    fn page(&self, range: &Range, start: Option<Item>) -> QueryFluentBuilder {
-        let call = self
-            .client
-            .query()
-            .table_name(&*self.table)
-            .consistent_read(self.enabled(ProtocolStep::StrongRead))
-            .scan_index_forward(!range.backward)
-            .set_limit(range.limit)
-            .set_exclusive_start_key(start)
-            .expression_attribute_values(":pk", AttributeValue::S(range.pk.clone()));
-        // DynamoDB compares no key with an empty one.
-        if range.prefix.is_empty() {
-            return call.key_condition_expression("pk = :pk");
-        }
-        call.key_condition_expression("pk = :pk AND begins_with(sk, :sk)")
-            .expression_attribute_values(":sk", AttributeValue::S(range.prefix.clone()))
     }
 }
 
 /// Reads `R#version#context#id`.
 fn referrer(item: &Item) -> Result<(ContextName, SchemaId), StoreError> {
-    let sk = Attributes(item).text("sk")?;
+    let sk = item.sort_key();
     let rest = sk.splitn(3, '#').nth(2).ok_or_else(|| StoreError::Broken(format!("referrer key {sk}")))?;
     parse_context_and_id(rest)
 }
 
 fn context_and_id(item: &Item) -> Result<(ContextName, SchemaId), StoreError> {
-    parse_context_and_id(Attributes(item).text("sk")?)
+    parse_context_and_id(item.sort_key())
 }
 
 fn parse_context_and_id(text: &str) -> Result<(ContextName, SchemaId), StoreError> {

@@ -1,29 +1,26 @@
 //! Strongly consistent reads of single items, in batches.
 
-use crate::attributes::Item;
 use crate::codec::Vault;
-use crate::fault::Fault;
-use crate::items::{Fingerprint, Head, Lookup, SchemaItem, SettingsItem, VersionRow};
+use crate::items::{BODY, Fingerprint, HASH, Head, Lookup, SchemaHead, SchemaItem, SettingsItem, VersionRow};
 use crate::key::{Key, Scope};
 use crate::keyring::{Keyring, SealPlace};
+use crate::table::{Address, Consistency, Fault, Found, Item, limits};
 use crate::{ProtocolStep, Store, StoreError, attributes::Attributes};
-use aws_sdk_dynamodb::types::{AttributeValue, KeysAndAttributes};
 use registrar_model::{ContextName, SchemaId, Sha256Hash, Subject, Version};
-use std::collections::{HashMap, HashSet};
-
-/// Most keys of one `BatchGetItem`.
-const BATCH: usize = 100;
+use std::collections::HashMap;
 
 /// Items as read, by their key. Each was current at some moment of the call, not all at the same one.
 #[derive(Debug, Default)]
 pub struct Fetched {
-    items: HashMap<(String, String), Item>,
+    /// Sorted by key.
+    items: Vec<(Key, Option<Item>)>,
     keys: Keyring,
 }
 
 impl Fetched {
     fn item(&self, key: &Key) -> Option<&Item> {
-        self.items.get(&(key.pk(), key.sk()))
+        let at = self.items.binary_search_by(|(other, _)| other.cmp(key)).ok()?;
+        self.items[at].1.as_ref()
     }
 
     /// A subject's head; all zero where absent.
@@ -65,14 +62,7 @@ impl Fetched {
     /// The exact content hash that an id stands for.
     pub fn schema_hash(&self, context: &ContextName, id: SchemaId) -> Result<Option<Sha256Hash>, StoreError> {
         let Some(item) = self.item(&Key::Schema(context.clone(), id)) else { return Ok(None) };
-        Attributes(item).digest(crate::items::HASH).map(|hash| Some(Sha256Hash(hash)))
-    }
-
-    /// A schema whose body is in one item; `None` if it is absent or in chunks (see [`Store::schema`]).
-    pub(crate) fn whole_schema(&self, context: &ContextName, id: SchemaId) -> Result<Option<SchemaItem>, StoreError> {
-        let Some(item) = self.item(&Key::Schema(context.clone(), id)) else { return Ok(None) };
-        let mut head = crate::items::SchemaHead::decode(item)?;
-        head.body.take().map(|body| head.complete(&body, &self.keys)).transpose()
+        Attributes(item).digest(HASH).map(|hash| Some(Sha256Hash(hash)))
     }
 }
 
@@ -80,21 +70,23 @@ impl Store {
     /// Reads items by key, in any order, each strongly consistent. One round trip up to 100 keys or 16 MB. Keys that
     /// are too long for DynamoDB count as absent.
     pub async fn fetch(&self, keys: impl IntoIterator<Item = Key>) -> Result<Fetched, StoreError> {
-        let mut seen = HashSet::new();
-        let keys: Vec<Item> =
-            keys.into_iter().filter(|key| key.fits() && seen.insert(key.clone())).map(|key| key_item(&key)).collect();
-        let mut fetched = Fetched { items: HashMap::new(), keys: self.keys.clone() };
-        for batch in keys.chunks(BATCH) {
-            for item in self.fetch_batch(batch.to_vec()).await? {
-                fetched.items.insert(address(&item)?, item);
+        let mut items: Vec<(Key, Option<Item>)> = keys.into_iter().map(|key| (key, None)).collect();
+        items.sort_unstable_by(|a, b| a.0.cmp(&b.0));
+        items.dedup_by(|a, b| a.0 == b.0);
+        let mut addresses = Vec::with_capacity(items.len());
+        items.retain(|(key, _)| key.possible_address().map(|address| addresses.push(address)).is_some());
+        for (batch, items) in addresses.chunks(limits::MAX_READS).zip(items.chunks_mut(limits::MAX_READS)) {
+            for (found, (_, item)) in self.read_batch(batch).await?.into_iter().zip(items) {
+                *item = found.into_item();
             }
         }
-        Ok(fetched)
+        Ok(Fetched { items, keys: self.keys().clone() })
     }
 
     /// A subject's head; all zero if it is absent. One round trip, as the other reads of a single item.
     pub async fn head(&self, subject: &Subject) -> Result<Head, StoreError> {
-        self.fetch([Key::Head(subject.clone())]).await?.head(subject)
+        let item = self.get(&Key::Head(subject.clone())).await?;
+        Head::decode(item.as_ref(), &Vault { keys: self.keys(), place: SealPlace::Subject(subject) })
     }
 
     /// One version of a subject.
@@ -116,58 +108,63 @@ impl Store {
         self.fetch([Key::Fingerprint(context.clone(), hash)]).await?.fingerprint(context, hash)
     }
 
-    async fn fetch_batch(&self, keys: Vec<Item>) -> Result<Vec<Item>, StoreError> {
-        let fetched = self.retry_call_with((keys, Vec::new()), |(mut keys, mut items)| async move {
-            let outcome = self.fetch_some(&mut keys, &mut items).await;
-            (outcome.map(|()| std::mem::take(&mut items)), (keys, items))
+    /// Reads until no address is left unread.
+    async fn read_batch(&self, addresses: &[Address]) -> Result<Vec<Found>, StoreError> {
+        let read = self.retry_call_with(Vec::new(), |mut found| async move {
+            let outcome = self.read_rest(addresses, &mut found).await;
+            (outcome.map(|()| std::mem::take(&mut found)), found)
         });
-        Ok(fetched.await?)
+        Ok(read.await?)
     }
 
-    /// One call for `keys`. The items that it answers are added to `items`, and the keys of the others are left.
-    async fn fetch_some(&self, keys: &mut Vec<Item>, items: &mut Vec<Item>) -> Result<(), Fault> {
-        let request = KeysAndAttributes::builder()
-            .set_keys(Some(keys.clone()))
-            .consistent_read(self.enabled(ProtocolStep::StrongRead))
-            .build()
-            .map_err(|error| StoreError::Broken(error.to_string()))?;
-        let answer = self.client.batch_get_item().request_items(&*self.table, request).send().await?;
-        items.extend(answer.responses.unwrap_or_default().into_values().flatten());
-        let mut unprocessed = answer.unprocessed_keys.unwrap_or_default();
-        *keys = unprocessed.remove(&*self.table).map(|rest| rest.keys).unwrap_or_default();
-        if keys.is_empty() { Ok(()) } else { Err(Fault::Busy("keys left unprocessed".to_owned())) }
+    /// One call for the addresses that earlier calls have not `found`.
+    async fn read_rest(&self, addresses: &[Address], found: &mut Vec<Found>) -> Result<(), Fault> {
+        if found.is_empty() {
+            *found = self.shared.table.read(addresses, self.consistency()).await?;
+        } else {
+            let unread = addresses.iter().cloned().zip(&mut *found).filter(|(_, found)| **found == Found::Unread);
+            let (rest, places): (Vec<_>, Vec<_>) = unread.unzip();
+            let more = self.shared.table.read(&rest, self.consistency()).await?;
+            places.into_iter().zip(more).for_each(|(place, found)| *place = found);
+        }
+        if found.contains(&Found::Unread) { Err(Fault::Busy("keys left unprocessed".to_owned())) } else { Ok(()) }
     }
 
     /// A schema by id, in one round trip unless its body is in chunks.
     pub async fn schema(&self, context: &ContextName, id: SchemaId) -> Result<Option<SchemaItem>, StoreError> {
         let Some(item) = self.get(&Key::Schema(context.clone(), id)).await? else { return Ok(None) };
-        let mut head = crate::items::SchemaHead::decode(&item)?;
-        if let Some(body) = head.body.take() {
-            return head.complete(&body, &self.keys).map(Some);
-        }
-        self.chunked_schema(context, id, head).await
+        self.schema_of(context, id, &item).await
     }
 
-    /// Chunks are deleted with their schema in one transaction. If some are missing, the schema was deleted during this read.
-    async fn chunked_schema(
+    async fn schema_of(
         &self,
         context: &ContextName,
         id: SchemaId,
-        head: crate::items::SchemaHead,
+        item: &Item,
     ) -> Result<Option<SchemaItem>, StoreError> {
-        let keys: Vec<Key> = (0..head.chunks).map(|number| Key::Chunk(context.clone(), id, number)).collect();
+        let SchemaHead { hash, guid, chunks, body } = SchemaHead::decode(item)?;
+        let schema = |body: &[u8]| Ok(SchemaItem { hash, guid, content: self.content(body, hash)? });
+        match body {
+            Some(body) => schema(body).map(Some),
+            None => Box::pin(self.chunks(context, id, chunks)).await?.as_deref().map(schema).transpose(),
+        }
+    }
+
+    /// Chunks are deleted with their schema in one transaction. If some are missing, the schema was deleted during this read.
+    async fn chunks(&self, context: &ContextName, id: SchemaId, count: u16) -> Result<Option<Vec<u8>>, StoreError> {
+        let keys: Vec<Key> = (0..count).map(|number| Key::Chunk(context.clone(), id, number)).collect();
         let fetched = self.fetch(keys.clone()).await?;
         let mut body = Vec::new();
         for key in &keys {
             let Some(item) = fetched.item(key) else { return Ok(None) };
-            body.extend_from_slice(Attributes(item).binary(crate::items::BODY)?);
+            body.extend_from_slice(Attributes(item).binary(BODY)?);
         }
-        head.complete(&body, &self.keys).map(Some)
+        Ok(Some(body))
     }
 
     /// Expands the content in a version row; false if the content is in the schema item.
     pub fn expand(&self, row: &mut VersionRow) -> Result<bool, StoreError> {
-        row.expand(&self.keys)
+        row.expand(self)
     }
 
     /// Several schemas of one context; absent ones are left out.
@@ -179,33 +176,19 @@ impl Store {
         let fetched = self.fetch(ids.iter().map(|id| Key::Schema(context.clone(), *id))).await?;
         let mut schemas = HashMap::new();
         for &id in ids {
-            let whole = fetched.whole_schema(context, id)?;
-            let known = fetched.schema_hash(context, id)?.is_some();
-            let schema = if whole.is_none() && known { self.schema(context, id).await? } else { whole };
+            let Some(item) = fetched.item(&Key::Schema(context.clone(), id)) else { continue };
+            let schema = self.schema_of(context, id, item).await?;
             schemas.extend(schema.map(|schema| (id, schema)));
         }
         Ok(schemas)
     }
 
     pub(crate) async fn get(&self, key: &Key) -> Result<Option<Item>, StoreError> {
-        if !key.fits() {
-            return Ok(None);
-        }
-        let strong = self.enabled(ProtocolStep::StrongRead);
-        let item = self.retry_call(|| async {
-            let call = self.client.get_item().table_name(&*self.table).set_key(Some(key_item(key)));
-            Ok(call.consistent_read(strong).send().await?.item)
-        });
-        Ok(item.await?)
+        let Some(address) = key.possible_address() else { return Ok(None) };
+        Ok(self.read_batch(&[address]).await?.pop().and_then(Found::into_item))
     }
-}
 
-/// A key as an item.
-pub(crate) fn key_item(key: &Key) -> Item {
-    HashMap::from([("pk".to_owned(), AttributeValue::S(key.pk())), ("sk".to_owned(), AttributeValue::S(key.sk()))])
-}
-
-fn address(item: &Item) -> Result<(String, String), StoreError> {
-    let item = Attributes(item);
-    Ok((item.text("pk")?.to_owned(), item.text("sk")?.to_owned()))
+    pub(crate) fn consistency(&self) -> Consistency {
+        if self.enabled(ProtocolStep::StrongRead) { Consistency::Strong } else { Consistency::Eventual }
+    }
 }

@@ -1,12 +1,12 @@
 //! How long, and how often, an operation or a call is tried again.
 
 use crate::deadline::Deadline;
-use crate::fault::Fault;
+use crate::table::Fault;
 use crate::{Runtime, Store, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
 use futures_util::FutureExt;
 use futures_util::future::{Either, select};
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::time::{Duration, SystemTime};
 
 /// The clock may stand still in tests and jump on real machines, so the attempts are bounded as well.
@@ -17,15 +17,15 @@ const LONGEST_WAIT: Duration = Duration::from_millis(250);
 /// The attempts of one operation or one call, until the deadline of its request. Each failed attempt is reported here, and
 /// the budget waits a little or ends the attempts.
 #[derive(Debug)]
-pub struct RetryBudget {
-    runtime: Runtime,
-    deadline: Deadline,
+pub struct RetryBudget<'a> {
+    runtime: &'a Runtime,
+    deadline: &'a Deadline,
     started: SystemTime,
     /// How many attempts have failed.
     attempts: u32,
 }
 
-impl RetryBudget {
+impl RetryBudget<'_> {
     /// Another writer was faster. After the first failed attempt the next follows at once; after later ones, after a short
     /// wait.
     ///
@@ -51,13 +51,16 @@ impl RetryBudget {
     /// # Errors
     /// [`StoreError::Exhausted`] if the budget is spent before `work` ends.
     pub async fn within<T>(&self, doing: &str, work: impl Future<Output = T>) -> Result<T, StoreError> {
-        Ok(self.cut_off(doing, work).await?)
+        Ok(self.cut_off(doing, pin!(work)).await?)
     }
 
-    async fn cut_off<T>(&self, doing: &str, work: impl Future<Output = T>) -> Result<T, Spent> {
-        let _wait = self.deadline.wait(&self.runtime);
-        let left = self.deadline.left(self.runtime.now());
-        match select(pin!(work), pin!(self.runtime.sleep.sleep(left))).await {
+    async fn cut_off<T>(&self, doing: &str, work: Pin<&mut impl Future<Output = T>>) -> Result<T, Spent> {
+        // The timer is made only if the work has to wait. An embedded table answers most calls at once.
+        let time_is_over = async {
+            let _wait = self.deadline.wait(self.runtime);
+            self.runtime.sleep.sleep(self.deadline.left(self.runtime.now())).await;
+        };
+        match select(work, pin!(time_is_over)).await {
             Either::Left((done, _)) => Ok(done),
             Either::Right(_) => Err(self.spent(doing)),
         }
@@ -86,7 +89,7 @@ impl RetryBudget {
     async fn wait_after(&self, failures: u32) {
         let Some(doublings) = failures.checked_sub(1) else { return };
         let limit = FIRST_WAIT.saturating_mul(1 << doublings.min(16)).min(LONGEST_WAIT);
-        let _wait = self.deadline.wait(&self.runtime);
+        let _wait = self.deadline.wait(self.runtime);
         self.runtime.sleep_up_to(limit).await;
     }
 }
@@ -132,9 +135,9 @@ impl From<NoAnswer> for StoreError {
 
 impl Store {
     /// The retry budget of one operation.
-    pub fn retry_budget(&self) -> RetryBudget {
-        let runtime = self.runtime.clone();
-        RetryBudget { started: runtime.now(), runtime, deadline: self.deadline.clone(), attempts: 0 }
+    pub fn retry_budget(&self) -> RetryBudget<'_> {
+        let runtime = self.runtime();
+        RetryBudget { started: runtime.now(), runtime, deadline: &self.deadline, attempts: 0 }
     }
 
     /// Sends a call until it is answered, cannot succeed, or the budget is spent.
@@ -142,11 +145,7 @@ impl Store {
     where
         F: Future<Output = Result<T, Fault>> + Send,
     {
-        let call = |()| {
-            let call = call();
-            async move { (call.await, ()) }
-        };
-        self.retry_call_with((), call).await
+        self.retry_call_with((), |()| call().map(|outcome| (outcome, ()))).await
     }
 
     /// As [`Store::retry_call`], for a call that may be answered in part: what is left is asked for again.
@@ -159,12 +158,11 @@ impl Store {
         F: Future<Output = (Result<T, Fault>, S)> + Send,
     {
         let mut budget = self.retry_budget();
-        let left = self.deadline.left(self.runtime.now());
+        let left = self.deadline.left(budget.started);
         budget.check("no time is left", left).map_err(|Spent(why)| NoAnswer::Exhausted(why))?;
         let mut is_unknown = false;
         loop {
-            // Boxed, because the SDK's future is large and would be part of every caller's.
-            let attempt = budget.cut_off("no answer of the table", call(state).boxed()).await;
+            let attempt = budget.cut_off("no answer of the table", pin!(call(state))).await;
             let (outcome, left) = attempt.map_err(|Spent(why)| NoAnswer::Unknown(why))?;
             let why = match outcome {
                 Ok(answer) => return Ok(answer),
@@ -176,7 +174,7 @@ impl Store {
                 }
             };
             let spent = |Spent(why)| if is_unknown { NoAnswer::Unknown(why) } else { NoAnswer::Exhausted(why) };
-            budget.next_call(&why).await.map_err(spent)?;
+            Box::pin(budget.next_call(&why)).await.map_err(spent)?;
             state = left;
         }
     }

@@ -64,12 +64,11 @@ impl Runtime {
 
     /// The bytes of a random UUID (version 4).
     pub fn random_uuid(&self) -> [u8; 16] {
-        let random = (u128::from(self.entropy.next()) << 64) | u128::from(self.entropy.next());
-        uuid::Builder::from_random_bytes(random.to_be_bytes()).into_uuid().into_bytes()
+        uuid::Builder::from_random_bytes(self.token().to_be_bytes()).into_uuid().into_bytes()
     }
 
-    /// A token for one transaction: 32 hex digits, of which DynamoDB allows 36.
-    pub(crate) fn token(&self) -> String {
-        format!("{:016x}{:016x}", self.entropy.next(), self.entropy.next())
+    /// 128 random bits, which name one transaction.
+    pub(crate) fn token(&self) -> u128 {
+        (u128::from(self.entropy.next()) << 64) | u128::from(self.entropy.next())
     }
 }

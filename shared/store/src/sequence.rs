@@ -3,11 +3,10 @@
 //! Each is an item of its own, known by the first id of its range. So writers with different ranges never write the same
 //! item: replication between regions replaces whole items, and a counter must never go back (`docs/OPERATIONS.md`).
 
-use crate::attributes::{Attributes, Item, number};
+use crate::attributes::Attributes;
 use crate::key::{self, Key};
-use crate::query::Range;
+use crate::table::{Change, Edit, Item, Range, Test};
 use crate::{ProtocolStep, Store, StoreError};
-use aws_sdk_dynamodb::types::ReturnValue;
 use registrar_model::{ContextName, IdRange, SchemaId};
 
 const LAST: &str = "n";
@@ -40,7 +39,7 @@ impl Store {
     /// up in the context. One round trip, except for the first id of a range that is not all ids.
     pub async fn next_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
         let fresh = self.count(context).await?;
-        if fresh.is_some() || self.ids == IdRange::ALL {
+        if fresh.is_some() || self.shared.ids == IdRange::ALL {
             return Ok(fresh);
         }
         self.begin_range(context).await?;
@@ -49,16 +48,10 @@ impl Store {
 
     /// Returns the next id. `None` at the end of the range, and if the range has no counter yet.
     async fn count(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
-        let is_all = self.ids == IdRange::ALL;
-        let condition = if is_all { "attribute_not_exists(#n) OR #n < :last" } else { "#n < :last" };
-        let updated = self.update(self.counter(context), |call| {
-            call.update_expression("ADD #n :one")
-                .condition_expression(condition)
-                .expression_attribute_names("#n", LAST)
-                .expression_attribute_values(":one", number(1))
-                .expression_attribute_values(":last", number(self.ids.last().get()))
-                .return_values(ReturnValue::UpdatedNew)
-        });
+        let end = self.shared.ids.last().get().into();
+        let has_room =
+            if self.shared.ids == IdRange::ALL { Test::NotReached(LAST, end) } else { Test::Below(LAST, end) };
+        let updated = self.update(self.counter(context), Change::Update(vec![Edit::Add(LAST, 1)]), Some(has_room));
         let Some(item) = updated.await? else { return Ok(None) };
         let last: u64 = Attributes(&item).number(LAST)?;
         Ok(i64::try_from(last).ok().and_then(SchemaId::new))
@@ -68,13 +61,13 @@ impl Store {
     /// imports have taken. An existing counter stays as it is.
     async fn begin_range(&self, context: &ContextName) -> Result<(), StoreError> {
         let counters = self.counters(context).await?;
-        if counters.iter().any(|counter| counter.first == self.ids.first()) {
+        if counters.iter().any(|counter| counter.first == self.shared.ids.first()) {
             return Ok(());
         }
-        let before = u64::from(self.ids.first().get() - 1);
-        let end = u64::from(self.ids.last().get());
+        let before = u64::from(self.shared.ids.first().get() - 1);
+        let end = u64::from(self.shared.ids.last().get());
         let given = counters.iter().filter_map(|counter| counter.given()).filter(|last| (before..=end).contains(last));
-        self.raise(self.counter(context), LAST, number(given.max().unwrap_or(before))).await
+        self.raise(self.counter(context), LAST, given.max().unwrap_or(before)).await
     }
 
     /// Moves the counter to at least `id`, before an import commits that id. An id outside of this process' range is noted in
@@ -85,9 +78,9 @@ impl Store {
         }
         // As in the reference, an id of 0 counts as 1.
         let id = id.max(IdRange::ALL.first());
-        let own = self.ids.contains(id);
+        let own = self.shared.ids.contains(id);
         let key = if own { self.counter(context) } else { Key::Counter(context.clone(), SchemaId::ZERO) };
-        self.raise(key, LAST, number(id.get())).await
+        self.raise(key, LAST, id.get().into()).await
     }
 
     /// The highest id given out or imported in a context, if any.
@@ -104,13 +97,13 @@ impl Store {
     }
 
     fn counter(&self, context: &ContextName) -> Key {
-        Key::Counter(context.clone(), self.ids.first())
+        Key::Counter(context.clone(), self.shared.ids.first())
     }
 }
 
 fn counter(item: &Item) -> Result<Counter, StoreError> {
     let item = Attributes(item);
-    let sk = item.text("sk")?;
+    let sk = item.0.sort_key();
     let first = key::counted_from(sk).ok_or_else(|| StoreError::Broken(format!("counter key {sk}")))?;
     Ok(Counter { first, last: item.number(LAST)? })
 }

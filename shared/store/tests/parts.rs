@@ -69,7 +69,7 @@ async fn keys_left_unprocessed_are_read_again_and_no_others(table: TestTable) {
 async fn keys_that_stay_unprocessed_end_with_the_budget(table: TestTable) {
     let at = filled(table, 1).await;
     at.faults.from_call(1, Fault::Unprocessed);
-    let never = at.store.fetch([absent()]).await;
+    let never = at.store.fetch([absent(), Key::Layout]).await;
     assert!(matches!(never, Err(StoreError::Exhausted(why)) if why.starts_with("keys left unprocessed, after 1000 ")));
     assert_eq!(at.meter.take().total_calls(), 1_000);
 }
@@ -83,7 +83,7 @@ async fn a_range_is_whole_however_its_pages_end(table: TestTable) {
     let whole = ranges(&at).await;
     assert_eq!(whole.len(), 5 + 30 + 5 + 4);
     let calls = call_count(&at);
-    for fault in [Fault::ShortPage, Fault::EmptyPage] {
+    for fault in [Fault::ShortPage, Fault::EmptyPage].into_iter().filter(|fault| fault.can_happen_to(table)) {
         for call in 1..=calls {
             clear(&at);
             at.faults.at_call(call, fault);
@@ -133,7 +133,9 @@ async fn pages_that_stay_empty_end_with_the_budget(table: TestTable) {
     assert_eq!(at.meter.take().total_calls(), 1_001);
 }
 
-registrar_harness::over_every_table!(
+registrar_harness::over_table!(embedded, Embedded: a_range_is_whole_however_its_pages_end);
+registrar_harness::over_table!(
+    dynamodb, DynamoDb:
     keys_left_unprocessed_are_read_again_and_no_others,
     keys_that_stay_unprocessed_end_with_the_budget,
     a_range_is_whole_however_its_pages_end,

@@ -8,14 +8,15 @@ use std::collections::BTreeMap;
 
 use registrar_harness::schemas::{record, register};
 use registrar_harness::{Fault, Faults, InMemory, Point, TestTable, instant_runtime};
+use registrar_store::table::Operation;
 use registrar_store::{Store, StoreError};
 
 /// Whether the table exists before the start.
 const BEFORE: [bool; 2] = [false, true];
 
 fn with_faults(at: &InMemory) -> (Faults, Store) {
-    let faults = Faults::around(at.http_client());
-    let store = at.store_through(instant_runtime(1), |_| faults.http_client());
+    let faults = Faults::around(at.table());
+    let store = Store::new(faults.table(), instant_runtime(1));
     (faults, store)
 }
 
@@ -33,7 +34,7 @@ async fn prepared(table: TestTable, there: bool) -> InMemory {
     at
 }
 
-async fn calls(table: TestTable, there: bool) -> Vec<String> {
+async fn calls(table: TestTable, there: bool) -> Vec<Operation> {
     let at = prepared(table, there).await;
     let (faults, store) = with_faults(&at);
     start(&store).await.unwrap();
@@ -51,18 +52,18 @@ async fn check(at: &InMemory, what: &str) {
 
 async fn each_call_of_a_start_may_fail(table: TestTable) {
     let first = calls(table, false).await;
-    assert_eq!(first, ["CreateTable", "DescribeTable", "GetItem", "PutItem"]);
-    assert_eq!(calls(table, true).await, ["CreateTable", "DescribeTable", "GetItem"]);
+    assert_eq!(first, [Operation::Create, Operation::Ready, Operation::Get, Operation::Update]);
+    assert_eq!(calls(table, true).await, [Operation::Create, Operation::Ready, Operation::Get]);
     for there in BEFORE {
         for (number, call) in calls(table, there).await.iter().enumerate() {
-            for fault in Fault::all().filter(|fault| fault.can_hit(call)) {
-                let what = format!("{fault:?} at {call}, table there: {there}");
+            for fault in Fault::all().filter(|fault| fault.can_hit(*call) && fault.can_happen_to(table)) {
+                let what = format!("{fault:?} at {call:?}, table there: {there}");
                 let at = prepared(table, there).await;
                 let (faults, store) = with_faults(&at);
                 faults.at_call(number + 1, fault);
                 let started = start(&store).await;
                 assert_eq!(faults.left(), 0, "{what}");
-                assert_eq!(started.is_ok(), fault != Fault::Refused, "{what}: {started:?}");
+                assert_eq!(started.is_ok(), !fault.is_final(), "{what}: {started:?}");
                 check(&at, &what).await;
             }
         }
@@ -80,7 +81,7 @@ async fn a_process_may_die_in_each_call_of_its_start(table: TestTable) {
                     started = start(&store) => panic!("{started:?}"),
                     () = stop.reached() => {}
                 }
-                check(&at, &format!("death {point:?} {call}, table there: {there}")).await;
+                check(&at, &format!("death {point:?} {call:?}, table there: {there}")).await;
             }
         }
     }
@@ -91,7 +92,7 @@ async fn a_start_without_a_database_ends_with_the_budget(table: TestTable) {
         for number in 1..=calls(table, there).await.len() {
             let at = prepared(table, there).await;
             let (faults, store) = with_faults(&at);
-            faults.from_call(number, Fault::InternalError);
+            faults.from_call(number, Fault::Busy);
             let started = start(&store).await;
             assert!(matches!(started, Err(StoreError::Exhausted(_))), "from call {number}: {started:?}");
             check(&at, &format!("after failures from call {number}")).await;

@@ -41,7 +41,7 @@ pub(crate) fn is_random_uuid(text: &str) -> bool {
 fn media_type(request: &Request, reply: &Reply) -> Result<()> {
     match &*reply.header("content-type") {
         [one] if TYPES.contains(one) => Ok(()),
-        [] if reply.body.is_empty() && (request.method == "OPTIONS" || reply.status == 204) => Ok(()),
+        [] if reply.body.is_empty() && (request.method == "OPTIONS" || [204, 304].contains(&reply.status)) => Ok(()),
         other => Err(format!("Content-Type should be one of the three, not {other:?}")),
     }
 }

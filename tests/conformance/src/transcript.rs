@@ -22,14 +22,17 @@ impl TranscriptLine {
         // it.
         let is_length_kept = request.method == "HEAD" && !reply.is_compressed();
         let is_kept = |name: &str| !TRANSPORT.contains(&name) && (name != "content-length" || is_length_kept);
+        let body = without_times(&reply.text());
+        // A tag is a hash of the body with its times, which an answer without a body does not show.
+        let tag_varies = body.is_empty() || body != reply.text();
         let mask = |(name, value): &(String, String)| {
-            let random = name == "x-request-id" && request.request_id().is_none();
+            let random = (name == "x-request-id" && request.request_id().is_none()) || (name == "etag" && tag_varies);
             (name.clone(), if random { "(random)".to_owned() } else { value.clone() })
         };
         Self {
             status: reply.status,
             headers: reply.headers.iter().filter(|(name, _)| is_kept(name)).map(mask).collect(),
-            body: without_times(&reply.text()),
+            body,
         }
     }
 

@@ -1,85 +1,104 @@
-//! Whole processes against one folder: killed while they write, kept out by the lock, and out of disk space.
+//! A kill -9 and a full disk at every step of a group of plans, and of the takeover of a folder of registrar 0.1.0.
 //!
-//! This binary is its own child: started with a role and a folder it writes, otherwise it runs the tests.
-#![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a test fails by panicking and prints its figures")]
+//! The steps are the events with a field `step` in the log of the crate. A full disk is a limit of 0 on the size of files.
+
+#![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a test fails by panicking and prints its counts")]
 
 mod child;
+#[path = "../support/mod.rs"]
+mod support;
 
-use std::ffi::OsStr;
-use std::io::{BufRead as _, BufReader};
-use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitCode, Stdio};
-use std::{env, fs};
+use std::fs;
+use std::io::{BufRead, BufReader};
+use std::path::Path;
+use std::process::{Command, Stdio};
 
-use registrar_embedded::Embedded;
+use registrar_embedded::Folder;
+use registrar_store::table::Table;
+use support::{count_up, counts, old_folder, scratch};
 
-const KILLS: usize = 10;
-/// Acknowledged writes after which the child is killed; it differs from kill to kill.
-const WRITES: usize = 12;
+const VERDICTS: [&str; 4] = ["Ok(Committed)", "Ok(Committed)", "Ok(Overtaken)", "Ok(Committed)"];
+const DISK_ERROR: &str = r#"Err(Final(Disk("the disk of the data folder cannot be read or written")))"#;
 
-fn main() -> ExitCode {
-    let arguments: Vec<String> = env::args().collect();
-    if let [_, role, dir] = arguments.as_slice()
-        && role == child::ROLE
+#[tokio::main(flavor = "current_thread")]
+async fn main() {
+    if let [_, first, work, blow, step, dir] = &std::env::args().collect::<Vec<_>>()[..]
+        && first == "child"
     {
-        return child::write_until_stopped(Path::new(dir));
+        return child::run(work, blow, step.parse().unwrap(), Path::new(dir)).await;
     }
-    killed_writers_lose_nothing_acknowledged();
-    #[cfg(target_os = "linux")]
-    a_full_disk_is_an_error_and_harms_nothing();
-    ExitCode::SUCCESS
-}
-
-fn killed_writers_lose_nothing_acknowledged() {
-    let dir = scratch("kill");
-    let mut acknowledged = 0;
-    for kill in 0..KILLS {
-        let mut writer = start_writer(&dir, &[]);
-        let mut lines = BufReader::new(writer.stdout.take().unwrap()).lines().map(Result::unwrap);
-        let seen: Vec<String> = lines.by_ref().take(WRITES + 7 * kill).collect();
-        let refused = Embedded::open(&dir).unwrap_err();
-        assert!(refused.is_in_use(), "{refused}");
-
-        writer.kill().unwrap();
-        writer.wait().unwrap();
-        let seen: Vec<usize> = seen.into_iter().chain(lines).map(|line| line.parse().unwrap()).collect();
-        assert!(seen.windows(2).all(|pair| pair[0] + 1 == pair[1]), "{seen:?}");
-
-        let found = child::check(&dir);
-        let last = *seen.last().unwrap();
-        assert!(found == last || found == last + 1, "acknowledged {last}, found {found}");
-        acknowledged += seen.len();
+    for blow in ["kill", "full disk"] {
+        let (group, takeover) = (in_a_group(blow).await, in_a_takeover(blow));
+        println!(
+            "proof: a {blow} at each of {group} steps of a group and {takeover} steps of a takeover, nothing lost"
+        );
     }
-    println!("durability: {KILLS} kills, {acknowledged} acknowledged transactions, all found, none torn");
 }
 
-/// The file size limit stands for a full disk: the write fails in the same place.
-#[cfg(target_os = "linux")]
-fn a_full_disk_is_an_error_and_harms_nothing() {
-    let dir = scratch("full");
-    let writer = start_writer(&dir, &["sh", "-c", "trap '' XFSZ; ulimit -f 1500; exec \"$@\"", "sh"]);
-    let finished = writer.wait_with_output().unwrap();
-    let lines = String::from_utf8(finished.stdout).unwrap();
-    let (acknowledged, ending) = lines.trim_end().rsplit_once('\n').unwrap();
-    assert!(ending.starts_with("failed 500 "), "{ending}");
-    assert!(finished.status.success(), "{lines}");
-
-    let last: usize = acknowledged.lines().last().unwrap().parse().unwrap();
-    let found = child::check(&dir);
-    assert!(found == last || found == last + 1, "acknowledged {last}, found {found}");
-    println!("durability: no space left after {last} transactions: {ending}; all found");
+/// Returns the step at which the child was struck, and the other lines that it printed; `None` if it has no such step.
+fn strike(work: &str, blow: &str, step: usize, dir: &Path) -> Option<(String, Vec<String>)> {
+    let mut command = Command::new("sh");
+    // A write beyond the limit must fail, and not end the process.
+    command.args(["-c", "trap '' XFSZ; exec \"$0\" \"$@\""]).arg(std::env::current_exe().unwrap());
+    let mut child =
+        command.args(["child", work, blow, &step.to_string()]).arg(dir).stdout(Stdio::piped()).spawn().unwrap();
+    let (mut struck, mut lines) = (None, Vec::new());
+    for line in BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap) {
+        match line.strip_prefix("struck ") {
+            Some(step) => struck = Some(step.trim_matches('"').to_owned()),
+            None => lines.push(line),
+        }
+        if struck.is_some() && blow == "kill" {
+            child.kill().unwrap();
+        }
+    }
+    assert_eq!(child.wait().unwrap().success(), struck.is_none() || blow != "kill", "{struck:?}: {lines:?}");
+    Some((struck?, lines))
 }
 
-fn start_writer(dir: &Path, before: &[&str]) -> Child {
-    let this = env::current_exe().unwrap();
-    let mut words =
-        before.iter().map(|word| OsStr::new(*word)).chain([this.as_os_str(), child::ROLE.as_ref(), dir.as_os_str()]);
-    Command::new(words.next().unwrap()).args(words).stdout(Stdio::piped()).spawn().unwrap()
+async fn in_a_group(blow: &str) -> usize {
+    let mut steps = Vec::new();
+    loop {
+        let dir = scratch("group");
+        Folder::open(&dir).unwrap().commit(&count_up("before", 0)).await.unwrap();
+        let Some((step, answers)) = strike("group", blow, steps.len(), &dir) else { break };
+        steps.push(step);
+        let is_committed = steps.iter().any(|step| step == "group committed");
+        let answered = steps.iter().filter(|step| *step == "plan answered").count();
+        match blow {
+            "kill" => {
+                assert!(answers.len() <= answered && answers == VERDICTS[..answers.len()], "{steps:?}: {answers:?}");
+            }
+            _ if is_committed => assert_eq!(answers, VERDICTS, "{steps:?}"),
+            _ => assert_eq!(answers, [DISK_ERROR; 4], "{steps:?}"),
+        }
+        let folder = Folder::open(&dir).unwrap();
+        assert_eq!(counts(&folder, "before").await, [1; 2]);
+        for pk in child::GROUP {
+            assert_eq!(counts(&folder, pk).await, [u64::from(is_committed); 2], "{blow} after {steps:?}");
+        }
+    }
+    let one_commit =
+        [&["writer woken", "group begun"][..], &["plan decided"; 4], &["group committed"], &["plan answered"; 4]];
+    assert_eq!(steps, one_commit.concat());
+    steps.len()
 }
 
-/// A folder of this name that is not there yet.
-fn scratch(name: &str) -> PathBuf {
-    let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join("durability").join(name);
-    let _ = fs::remove_dir_all(&dir);
-    dir
+fn in_a_takeover(blow: &str) -> usize {
+    let old_files = |dir: &Path| ["registrar.db", "registrar.db-wal"].map(|name| fs::read(dir.join(name)).unwrap());
+    let untouched = old_files(&old_folder("takeover"));
+    let expected = Folder::open(&old_folder("takeover")).unwrap().items().unwrap();
+    let mut steps = 0;
+    loop {
+        let dir = old_folder("takeover");
+        let Some((step, _)) = strike("takeover", blow, steps, &dir) else { break };
+        steps += 1;
+        let is_done = step == "format renamed" || (step == "format written" && blow != "kill");
+        let format = if is_done { "registrar-data 2\n" } else { "registrar-data 1\n" };
+        assert_eq!(fs::read_to_string(dir.join("format")).unwrap(), format, "{blow} at {step}");
+        assert!(Folder::open(&dir).unwrap().items().unwrap() == expected, "{blow} at {step}");
+        assert!(old_files(&dir) == untouched, "{blow} at {step}");
+    }
+    assert!(!expected.is_empty() && steps > expected.len());
+    steps
 }

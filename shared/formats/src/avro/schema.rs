@@ -14,6 +14,8 @@ use crate::{NamedText, SchemaError, Strictness, TagEdit, TaggedEntity, json_tags
 #[derive(Clone, Debug)]
 pub struct AvroSchema {
     inner: Arc<Inner>,
+    /// The rules for texts that are made from this one.
+    strictness: Strictness,
 }
 
 #[derive(Debug)]
@@ -24,7 +26,8 @@ struct Inner {
     references: Arc<[NamedText]>,
     /// Full names of the types at the top of the references: they stay names in the stored text.
     known: Vec<String>,
-    strictness: Strictness,
+    /// Whether it has passed the rules for new schemas.
+    is_strict: bool,
 }
 
 impl AvroSchema {
@@ -40,10 +43,16 @@ impl AvroSchema {
         let root = parse::read(&mut graph, text, strictness)?;
         let text = text::print(&graph, root, known.iter().map(String::as_str));
         // Types used before their definition nest deeper in the stored text, which must be readable again.
-        if json_extent(text.as_bytes()).nesting > MAX_DEPTH {
+        if text.len() > MAX_DEPTH && json_extent(text.as_bytes()).nesting > MAX_DEPTH {
             return Err(SchemaError::new(format!("nested more than {MAX_DEPTH} levels deep")));
         }
-        Ok(Self { inner: Arc::new(Inner { graph, root, text, references, known, strictness }) })
+        let is_strict = strictness == Strictness::New;
+        Ok(Self { inner: Arc::new(Inner { graph, root, text, references, known, is_strict }), strictness })
+    }
+
+    /// The schema as other rules read it, if it is known to pass them. The strict rules only refuse more.
+    pub(crate) fn under(&self, strictness: Strictness) -> Option<Self> {
+        (self.inner.is_strict || strictness == Strictness::Existing).then(|| Self { strictness, ..self.clone() })
     }
 
     /// The stored text.
@@ -53,9 +62,9 @@ impl AvroSchema {
 
     /// The normalized schema.
     pub fn normalized(&self) -> Result<Self, SchemaError> {
-        let Inner { graph, root, references, known, strictness, .. } = &*self.inner;
+        let Inner { graph, root, references, known, .. } = &*self.inner;
         let text = normalize::print(graph, *root, known.iter().map(String::as_str))?;
-        Self::parse(&text, Arc::clone(references), *strictness)
+        Self::parse(&text, Arc::clone(references), self.strictness)
     }
 
     /// The text with everything it refers to inlined (`format=resolved`).
@@ -90,7 +99,7 @@ impl AvroSchema {
     /// [`SchemaError`] if there is no entity at a path, or if its tags are not a list.
     pub fn with_tags(&self, edits: &[TagEdit]) -> Result<Self, SchemaError> {
         let json = tags::edit(&tags::read(self.text())?, edits)?;
-        Self::parse(&json.root().to_text(KeyOrder::Kept), Arc::clone(&self.inner.references), self.inner.strictness)
+        Self::parse(&json.root().to_text(KeyOrder::Kept), Arc::clone(&self.inner.references), self.strictness)
     }
 
     /// The names of the fields, if this is a record.
@@ -107,6 +116,11 @@ impl AvroSchema {
     /// [`Exceeded`] if the check exceeds a limit.
     pub(crate) fn differences_within(&self, writer: &Self, budget: &mut Budget) -> Result<Vec<Difference>, Exceeded> {
         compat::compare(self.side(), writer.side(), budget)
+    }
+
+    /// The length of all full names.
+    pub(crate) fn name_bytes(&self) -> usize {
+        self.inner.graph.name_bytes
     }
 
     fn side(&self) -> compat::Side<'_> {

@@ -206,6 +206,20 @@ impl Graph {
 }
 
 impl Node {
+    /// Its size with the texts that may repeat other parts of the document.
+    pub(super) fn bytes(&self) -> usize {
+        let Notes { id, default, .. } = self.notes.as_deref().unwrap_or(&NO_NOTES);
+        let values = match &self.kind {
+            SchemaKind::Enum(values) => values.iter().map(String::len).sum(),
+            SchemaKind::Const(text) | SchemaKind::MetaSchema(text) => text.len(),
+            _ => 0,
+        };
+        size_of::<Self>()
+            + values
+            + id.as_ref().map_or(0, String::len)
+            + default.as_ref().map_or(0, |value| value.text.len())
+    }
+
     /// A node for a part of an object.
     pub(super) fn part(kind: SchemaKind) -> Self {
         Self { kind, notes: None, source: None }

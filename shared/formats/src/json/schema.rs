@@ -46,6 +46,11 @@ impl JsonSchema {
         Self { inner: Arc::new(inner) }
     }
 
+    /// The bytes of the nodes of the model, which is built if it is not there yet.
+    pub(crate) fn model_bytes(&self) -> usize {
+        self.graph().map_or(0, |graph| graph.nodes.iter().map(super::model::Node::bytes).sum())
+    }
+
     /// The stored text.
     pub fn text(&self) -> &str {
         &self.inner.text

@@ -222,6 +222,10 @@ impl<'a> Reader<'a> {
                     return Ok(decoded.into());
                 }
                 Some(b'\\') => {
+                    if decoded.is_empty() {
+                        // A schema in a request has an escape every few bytes.
+                        decoded.reserve((self.text.len() - plain).min(1_024));
+                    }
                     decoded.push_str(&self.text[plain..self.position]);
                     self.position += 1;
                     decoded.push(self.escape()?);
@@ -230,7 +234,10 @@ impl<'a> Reader<'a> {
                 Some(control @ 0..0x20) => {
                     return Err(self.error(&format!("unescaped control character U+{control:04X} in a string")));
                 }
-                Some(_) => self.position += 1,
+                Some(_) => {
+                    let rest = self.text.as_bytes()[self.position..].iter();
+                    self.position += rest.take_while(|byte| !matches!(byte, b'"' | b'\\' | 0..0x20)).count();
+                }
             }
         }
     }

@@ -20,7 +20,9 @@ pub(super) const SCHEMA_TEXT: &str =
     "The text itself, not as a JSON string. For Avro and JSON Schema it is JSON, for Protobuf it is not.";
 pub(super) const REQUEST_ID: &str = "An id of the request, which the answer repeats.";
 pub(super) const ANSWERED_ID: &str = "The id in the request, or a random UUID.";
-pub(super) const VARY: &str = "`accept-encoding`, on answers that are long enough to be compressed.";
+pub(super) const VARY: &str = "The headers of the request that the answer depends on.";
+pub(super) const ETAG: &str = "A hash of the body as it is sent, for `If-None-Match`.";
+pub(super) const NOT_MODIFIED: &str = "`If-None-Match` names the `ETag` that the answer has now.";
 pub(super) const ALLOW: &str = "The methods of the path.";
 
 const ERRORS: &str = include_str!("../../../../docs/ERRORS.md");

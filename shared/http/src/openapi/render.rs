@@ -88,7 +88,16 @@ impl Parts {
     fn responses(&mut self, route: &Route) -> Value {
         let success = &route.about.success;
         let mut responses = Map::new();
-        responses.insert(success.status.as_str().to_owned(), self.success(success));
+        let mut answer = self.success(success);
+        if route.method == http::Method::GET {
+            answer["headers"]["ETag"] = header("ETag");
+            self.responses.insert(
+                "NotModified".to_owned(),
+                json!({ "description": prose::NOT_MODIFIED, "headers": answer["headers"] }),
+            );
+            responses.insert("304".to_owned(), json!({ "$ref": "#/components/responses/NotModified" }));
+        }
+        responses.insert(success.status.as_str().to_owned(), answer);
         for (status, codes) in errors(route) {
             responses.insert(status.to_string(), self.refusal(status, &codes));
         }
@@ -209,6 +218,7 @@ fn header(name: &str) -> Value {
 fn headers() -> Value {
     json!({
         "RequestId": { "description": prose::ANSWERED_ID, "required": true, "schema": { "type": "string" } },
+        "ETag": { "description": prose::ETAG, "schema": { "type": "string" } },
         "Vary": { "description": prose::VARY, "schema": { "type": "string" } },
         "Allow": { "description": prose::ALLOW, "schema": { "type": "string" } },
     })

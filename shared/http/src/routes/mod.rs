@@ -34,6 +34,8 @@ pub use route::Route;
 
 use crate::Access;
 use http::Method;
+use std::collections::HashSet;
+use std::sync::LazyLock;
 
 /// Decoded path parameters under their names in the pattern.
 pub(crate) type Params = Vec<(&'static str, String)>;
@@ -99,16 +101,45 @@ const SCHEMA_EXAMPLE: &str = r#"{"schemaType":"AVRO","schema":"{\"type\":\"recor
 
 /// The routes of one path.
 pub(crate) struct MatchedPath {
-    routes: Vec<&'static Route>,
+    routes: &'static [&'static Route],
     pub(crate) params: Params,
 }
 
 /// The routes of the path with these decoded segments; `None` if it is unknown.
 pub(crate) fn find(segments: &[String]) -> Option<MatchedPath> {
-    let mut routes = ROUTES.iter().copied();
-    let (first, params) = routes.find_map(|route| Some((route, route.matches(segments)?)))?;
-    let routes = ROUTES.iter().copied().filter(|route| route.pattern == first.pattern).collect();
-    Some(MatchedPath { routes, params })
+    let path = PATHS.iter().find(|path| path.matches(segments))?;
+    let named =
+        path.parts.iter().zip(segments).filter_map(|(part, segment)| Some((parameter_name(part)?, segment.clone())));
+    Some(MatchedPath { routes: &path.routes, params: named.collect() })
+}
+
+/// A pattern, split once, and its routes.
+struct Path {
+    parts: Vec<&'static str>,
+    routes: Vec<&'static Route>,
+}
+
+/// In the order of [`ROUTES`].
+static PATHS: LazyLock<Vec<Path>> = LazyLock::new(|| {
+    let mut seen = HashSet::new();
+    ROUTES.iter().map(|route| route.pattern).filter(|pattern| seen.insert(*pattern)).map(Path::of).collect()
+});
+
+impl Path {
+    fn of(pattern: &'static str) -> Self {
+        let parts = pattern.split('/').filter(|part| !part.is_empty()).collect();
+        Self { parts, routes: ROUTES.iter().copied().filter(|route| route.pattern == pattern).collect() }
+    }
+
+    fn matches(&self, segments: &[String]) -> bool {
+        let fits =
+            |(part, segment): (&&str, &String)| part == segment || (part.starts_with('{') && !segment.is_empty());
+        self.parts.len() == segments.len() && self.parts.iter().zip(segments).all(fits)
+    }
+}
+
+fn parameter_name(part: &str) -> Option<&str> {
+    part.strip_prefix('{')?.strip_suffix('}')
 }
 
 impl MatchedPath {

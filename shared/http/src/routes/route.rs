@@ -1,6 +1,5 @@
 //! One call of the API: path, access, documentation, parameters and handler.
 
-use super::Params;
 use crate::body_types::{Shape, Type};
 use crate::call::{Answer, Call};
 use crate::{Access, ErrorCode};
@@ -28,6 +27,8 @@ pub struct Route {
     pub(crate) errors: &'static [ErrorCode],
     /// Whether it needs the table, which may fail.
     pub(crate) uses_table: bool,
+    /// Whether a setting may give its answers a `max-age`.
+    pub(crate) may_age: bool,
     handler: &'static dyn Handler,
 }
 
@@ -129,6 +130,7 @@ impl Route {
             body: None,
             errors: &[],
             uses_table: true,
+            may_age: false,
             handler,
         }
     }
@@ -177,6 +179,12 @@ impl Route {
         self
     }
 
+    /// A setting may give its answers a `max-age`.
+    pub(super) const fn may_age(mut self) -> Self {
+        self.may_age = true;
+        self
+    }
+
     /// Runs the handler.
     pub(crate) async fn run(&self, call: Call) -> Answer {
         self.handler.run(call).await
@@ -185,21 +193,6 @@ impl Route {
     /// Whether the handler may read this query parameter.
     pub(crate) fn takes(&self, parameter: &str) -> bool {
         self.query.iter().any(|declared| declared.name == parameter)
-    }
-
-    /// The path parameters, if `segments` (decoded) match the pattern.
-    pub(super) fn matches(&self, segments: &[String]) -> Option<Params> {
-        let mut params = Vec::new();
-        let mut pattern = self.pattern.split('/').filter(|part| !part.is_empty());
-        for segment in segments {
-            let part = pattern.next()?;
-            match part.strip_prefix('{').and_then(|part| part.strip_suffix('}')) {
-                Some(name) if !segment.is_empty() => params.push((name, segment.clone())),
-                None if part == segment => {}
-                _ => return None,
-            }
-        }
-        pattern.next().is_none().then_some(params)
     }
 
     pub(super) fn is_open(&self, access: Access) -> bool {

@@ -145,7 +145,8 @@ pub(super) static TEXT_BY_ID: Route = Route::get(
 )
 .details(DELETED_TOO)
 .query(&[&SUBJECT, &FORMAT])
-.errors(&[SchemaNotFound]);
+.errors(&[SchemaNotFound])
+.may_age();
 
 async fn text_by_id(call: Call) -> Answer {
     Ok(Bytes::from(call.registry().text_by_id(schema_id(&call)?, &id_query(&call)).await?))

@@ -2,7 +2,8 @@
 
 use super::*;
 use crate::keys;
-use registrar_store::{Connection, Keyring, Store};
+use registrar_harness::TestTable;
+use registrar_store::Keyring;
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 use std::thread::JoinHandle;
@@ -54,7 +55,7 @@ fn decrypted() -> (u16, String) {
 }
 
 async fn read(value: &str, endpoint: &str) -> Result<Keyring, String> {
-    let store = Store::connect(Connection::default(), Runtime::system());
+    let store = TestTable::Embedded.not_made(Runtime::system()).store;
     keys::read(Some(value), || Ok(kms(endpoint)), || store.retry_budget()).await
 }
 
@@ -103,7 +104,7 @@ async fn keys_are_asked_for_in_order_and_the_first_encrypts() {
 async fn without_a_value_kms_is_not_asked() {
     for value in [None, Some(""), Some(" ")] {
         let never = || Err("asked".to_owned());
-        let store = Store::connect(Connection::default(), Runtime::system());
+        let store = TestTable::Embedded.not_made(Runtime::system()).store;
         let keys = keys::read(value, never, || store.retry_budget()).await.unwrap();
         assert_eq!(format!("{keys:?}"), format!("{:?}", Keyring::default()));
     }

@@ -96,7 +96,7 @@ impl Registry {
         incoming.validate(&candidate, state, &self.settings)?;
         // For JSON Schema the strict rules are those of validation, which an import skips.
         if as_new && !(imports && incoming.schema_type == SchemaType::Json) {
-            candidate = incoming.parse(Strictness::New)?;
+            candidate = incoming.parse_as_new(&candidate)?;
         }
         let normalizes = (options.normalize || config.normalize) && !imports;
         if normalizes { incoming.normalize(&candidate) } else { Ok(candidate) }

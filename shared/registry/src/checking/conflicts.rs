@@ -31,7 +31,7 @@ impl Registry {
                 }
                 None => None,
             };
-            messages.extend(reserved_fields(&candidate.schema, &candidate.content, old.as_ref()));
+            messages.extend(reserved_fields(candidate.schema()?, &candidate.content, old.as_ref()));
         }
         if let Some(group) = &config.compatibility_group {
             let group_of = |content: &SchemaContent| content.metadata.as_ref()?.property(group).map(str::to_owned);
@@ -92,8 +92,16 @@ impl Registry {
             let messages = vec!["Incompatible because of different schema type".to_owned()];
             return Ok(Conflict { messages, advice: None });
         }
-        let (old, bytes) = self.stored_schema(subject.context(), content).await?;
-        budget.spend_reading(bytes)?;
+        let stored = self.stored(subject.context(), content).await?;
+        let comparison = candidate.form.comparison(&stored.form, config.level, config.policy);
+        if let Some(steps) = comparison.and_then(|key| self.schemas.compatible.get(&key)) {
+            // Spent all the same, so that no answer depends on the cache.
+            budget.spend_reading(stored.form.bytes())?;
+            budget.spend(steps.try_into().unwrap_or(usize::MAX))?;
+            return Ok(Conflict::default());
+        }
+        let old = stored.schema()?;
+        budget.spend_reading(stored.form.bytes())?;
         let rules = Rules {
             level: config.level,
             policy: config.policy,
@@ -101,14 +109,18 @@ impl Registry {
             advice: self.settings.compatibility_advice,
         };
         let old = (&old, row.version, content.text.as_str());
+        let new = candidate.schema_to_compare()?;
         let mut first = budget.at_most(LIGHT_STEPS);
-        if let Ok(conflict) = rules.compare(&mut first, &candidate.schema, old) {
+        if let Ok(conflict) = rules.compare(&mut first, &new, old) {
             *budget = budget.after(first);
+            if let Some(key) = comparison.filter(|_| conflict.messages.is_empty()) {
+                self.schemas.compatible.insert(key, first.spent(), 0);
+            }
             return Ok(conflict);
         }
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
-        Ok(rules.compare(budget, &candidate.schema, old)?)
+        Ok(rules.compare(budget, &new, old)?)
     }
 }
 

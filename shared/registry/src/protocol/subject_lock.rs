@@ -53,7 +53,7 @@ impl SubjectLock {
     }
 
     /// Waits for the lock as long as the operation may take.
-    async fn wait(&self, budget: &RetryBudget) -> Result<(), StoreError> {
+    async fn wait(&self, budget: &RetryBudget<'_>) -> Result<(), StoreError> {
         if !self.try_hold()
             && let Some(queue) = self.queue.clone()
         {
@@ -107,7 +107,8 @@ impl Registry {
 mod tests {
     use super::*;
     use futures_util::FutureExt;
-    use registrar_store::{Connection, Runtime, Store};
+    use registrar_harness::TestTable;
+    use registrar_store::Runtime;
     use std::sync::atomic::{AtomicUsize, Ordering};
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
@@ -147,7 +148,8 @@ mod tests {
         let first = locks.of(&subject);
         assert!(first.try_hold());
         let second = locks.of(&subject);
-        let budget = Store::connect(Connection::default(), Runtime::system()).retry_budget();
+        let store = TestTable::Embedded.not_made(Runtime::system()).store;
+        let budget = store.retry_budget();
         {
             let mut wait = Box::pin(second.wait(&budget));
             assert!((&mut wait).now_or_never().is_none());

@@ -72,7 +72,9 @@ impl Registry {
         context: &ContextName,
         row: &mut VersionRow,
     ) -> Result<bool, RegistryError> {
-        self.fill_contents([(context.clone(), &mut *row)]).await?;
+        if !self.store.expand(row)? {
+            Box::pin(self.fill_contents([(context.clone(), &mut *row)])).await?;
+        }
         Ok(row.content.is_some())
     }
 

@@ -68,7 +68,7 @@ impl Registry {
         let row = match row {
             Some(row) => row,
             // The head decides: the row counts even if it was deleted after the head was read.
-            None => self.store.version(subject, latest).await?.ok_or(Stop::Overtaken)?,
+            None => Box::pin(self.store.version(subject, latest)).await?.ok_or(Stop::Overtaken)?,
         };
         let row = self.with_content(subject.context(), row).await?;
         Ok(Latest { head, row: Some(row) })

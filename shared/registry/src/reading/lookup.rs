@@ -118,7 +118,7 @@ impl Registry {
             let candidate = &read.candidate;
             let mut content = candidate.content.clone();
             if !format.is_empty() {
-                content.text = candidate.schema.formatted(format);
+                content.text = candidate.schema()?.formatted(format);
             }
             let (version, id, guid) = (found.version, found.id, candidate.keys.guid);
             let (ts, deleted, tagged) = (None, None, Vec::new());

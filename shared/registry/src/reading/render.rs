@@ -18,18 +18,18 @@ impl Registry {
         if format.trim().is_empty() {
             return Ok(content.text.clone());
         }
-        Ok(self.stored_schema(context, content).await?.0.formatted(format.trim()))
+        Ok(self.stored(context, content).await?.schema()?.formatted(format.trim()))
     }
 
     /// The answer for a row, whose content must be filled in.
     pub(crate) async fn versioned(
         &self,
         subject: &Subject,
-        row: VersionRow,
+        mut row: VersionRow,
         deleted: bool,
         format: &str,
     ) -> Result<VersionedSchema, RegistryError> {
-        let mut content = row.content.clone().ok_or_else(|| no_content(&row))?;
+        let mut content = row.content.take().ok_or_else(|| no_content(&row))?;
         content.text = self.render(subject.context(), &content, format).await?;
         Ok(VersionedSchema {
             subject: subject.clone(),

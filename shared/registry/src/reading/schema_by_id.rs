@@ -104,7 +104,7 @@ impl Registry {
             && let IdScope::Preferably(subject) = &scope
         {
             head = None;
-            usage = self.usage_elsewhere(subject, id).await?;
+            usage = Box::pin(self.usage_elsewhere(subject, id)).await?;
             if let Some(usage) = &usage {
                 scope = IdScope::Exactly(usage.subject.clone());
                 schema = self.store.schema(scope.context(), id).await?;
@@ -147,7 +147,7 @@ impl Registry {
     ) -> Result<SchemaAndUsage, Stop> {
         let (schema, usage) = match read {
             Some(read) => read,
-            None => self.schema_and_usage(scope, id).await?,
+            None => Box::pin(self.schema_and_usage(scope, id)).await?,
         };
         let is_settled = schema.is_none() || usage.is_some() || is_last;
         confirm(self.store.confirms(ProtocolStep::UserAgain, is_settled))?;

@@ -125,7 +125,7 @@ impl Registry {
         head: &Head,
         deleted: bool,
     ) -> RegistryError {
-        match self.exists(subject, head, deleted).await {
+        match Box::pin(self.exists(subject, head, deleted)).await {
             Ok(true) => RegistryError::VersionNotFound(version),
             Ok(false) => RegistryError::SubjectNotFound(subject.clone()),
             Err(error) => error,

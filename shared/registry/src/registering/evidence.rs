@@ -38,7 +38,7 @@ impl Registry {
             return self.read_evidence(registration).await;
         }
         if !registration.needs_latest() {
-            registration.populate(None);
+            registration.populate(None)?;
             return self.read_evidence(registration).await;
         }
         let mut evidence = self.read_evidence(registration).await?;
@@ -49,7 +49,7 @@ impl Registry {
             }
             None => None,
         };
-        if registration.populate(latest.as_ref()) {
+        if registration.populate(latest.as_ref())? {
             evidence = self.read_evidence(registration).await?;
         }
         Ok(evidence)

@@ -92,7 +92,7 @@ impl Registry {
         options: &RegisterOptions,
     ) -> Result<Registered, Stop> {
         if found.exact {
-            return Ok(read.candidate.registered(found.id, found.version, &options.format));
+            return Ok(read.candidate.registered(found.id, found.version, &options.format)?);
         }
         let subject = &read.state.subject;
         let row = self.found_row(subject, found).await?;

@@ -62,7 +62,7 @@ impl Registry {
         incoming: IncomingSchema,
         latest: &SchemaContent,
     ) -> Result<IncomingSchema, RegistryError> {
-        let (schema, _) = self.stored_schema(subject.context(), latest).await?;
+        let schema = self.stored(subject.context(), latest).await?.schema()?;
         let add = schema.tagged_entities().map_err(|error| InvalidSchema::Tags(error.to_string()))?;
         let changes = TagChanges { add, ..TagChanges::default() };
         if changes.has_edits() { incoming.tagged(&changes.edits()) } else { Ok(incoming) }
@@ -72,7 +72,7 @@ impl Registry {
 impl IncomingSchema {
     /// The same schema with changed tags.
     pub(crate) fn tagged(self, edits: &[TagEdit]) -> Result<Self, RegistryError> {
-        let schema = self.parse(Strictness::Existing)?.schema;
+        let schema = self.parse(Strictness::Existing)?.schema()?.clone();
         let tagged = schema.with_tags(edits).map_err(|error| InvalidSchema::Tags(error.to_string()))?;
         Ok(self.with_text(tagged.text()))
     }

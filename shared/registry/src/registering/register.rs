@@ -126,7 +126,7 @@ impl Registry {
         // Takes the lock if it is free. If not, this attempt ends; the next one waits for the lock and reads again. A dry run
         // writes nothing, so it needs no lock.
         confirm(options.dry_run || lock.try_hold())?;
-        self.sweep_first(subject, head).await?;
+        Box::pin(self.sweep_first(subject, head)).await?;
         if let Err(denied) = check_mode(&read.state, request) {
             if may_exist {
                 self.confirm_unknown(&read).await?;
@@ -141,7 +141,7 @@ impl Registry {
         }
         // Known to be missing, so it is not looked up again.
         let looked_for = (may_exist && request.id.is_none()).then_some(read.candidate.keys.hash);
-        let registration = self.begin(prepared, read, request, options, looked_for).await?;
+        let registration = Box::pin(self.begin(prepared, read, request, options, looked_for)).await?;
         Box::pin(self.register_new(registration)).await
     }
 
@@ -151,7 +151,7 @@ impl Registry {
         let has_unread_version = registration.take_lookup(evidence.lookup.as_ref());
         if let Some(existing) = self.existing_since(&registration, &evidence).await? {
             self.confirm_latest(&registration.incoming.resolved).await?;
-            return Ok(registration.answer(existing.id, existing.version));
+            return Ok(registration.answer(existing.id, existing.version)?);
         }
         if has_unread_version {
             evidence = self.read_evidence(&registration).await?;
@@ -164,7 +164,7 @@ impl Registry {
         } else {
             Box::pin(self.commit_registration(&registration, evidence)).await?
         };
-        Ok(Registered { is_new: true, ..registration.answer(id, registration.version) })
+        Ok(Registered { is_new: true, ..registration.answer(id, registration.version)? })
     }
 
     async fn check_compatible(

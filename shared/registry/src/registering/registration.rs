@@ -59,15 +59,15 @@ impl Registration<'_> {
     }
 
     /// Adds the metadata and rules of the configuration and of the latest version; true if that changes the content.
-    pub(super) fn populate(&mut self, latest: Option<&SchemaContent>) -> bool {
+    pub(super) fn populate(&mut self, latest: Option<&SchemaContent>) -> Result<bool, RegistryError> {
         let numbering = numbering(self.request, self.version);
-        let populated = self.candidate.populated(self.state.contract(), latest, numbering);
-        let Some(populated) = populated else { return false };
+        let populated = self.candidate.populated(self.state.contract(), latest, numbering)?;
+        let Some(populated) = populated else { return Ok(false) };
         if populated.keys.equality != self.candidate.keys.equality {
             self.lookup = FirstLookup::Unread;
         }
         self.candidate = populated;
-        true
+        Ok(true)
     }
 
     /// Takes over the lookup row if it had not been read; true if there is one, whose version is not read yet.
@@ -96,7 +96,7 @@ impl Registration<'_> {
         }
     }
 
-    pub(super) fn answer(&self, id: SchemaId, version: Version) -> Registered {
+    pub(super) fn answer(&self, id: SchemaId, version: Version) -> Result<Registered, RegistryError> {
         self.candidate.registered(id, version, &self.options.format)
     }
 }
@@ -167,7 +167,7 @@ fn reparse(
     if !as_new {
         return Ok(looked_up.clone());
     }
-    let strict = incoming.parse(Strictness::New)?;
+    let strict = incoming.parse_as_new(looked_up)?;
     if normalize { incoming.normalize(&strict) } else { Ok(strict) }
 }
 

@@ -2,33 +2,58 @@
 //! what a request does not give at all comes from the latest live version, and the configuration has defaults under it and
 //! overrides over it.
 
-use crate::Registered;
-use registrar_formats::{Schema, content_hash, equality_hash, guid};
+use super::cache::{Canonical, Form};
+use crate::{Registered, RegistryError};
+use registrar_formats::{Schema, SchemaError, content_hash, equality_hash, guid};
 use registrar_model::{Config, Metadata, MetadataDiscriminator, Reference, RuleSet, SchemaContent, SchemaId, Version};
-use registrar_store::ContentKeys;
+use registrar_store::{ContentKeys, StoreError};
 
-/// A parsed schema with all that is registered with it.
+/// A schema that parses, with all that is registered with it.
 #[derive(Clone, Debug)]
 pub(crate) struct Candidate {
-    pub(crate) schema: Schema,
+    pub(crate) form: Form,
+    is_strict: bool,
     pub(crate) content: SchemaContent,
     pub(crate) keys: ContentKeys,
 }
 
 impl Candidate {
-    /// Hashes.
-    pub(crate) fn new(schema: Schema, content: SchemaContent) -> Self {
-        let keys = content_keys(&schema, &content);
-        Self { schema, content, keys }
+    /// Gives `content` the stored text of the form, and hashes it.
+    pub(super) fn new(mut form: Form, mut content: SchemaContent) -> Result<Self, SchemaError> {
+        let Canonical { text, keys, is_strict } = form.canonical(|schema| {
+            schema.text().clone_into(&mut content.text);
+            Canonical {
+                is_strict: schema.as_new().is_some(),
+                keys: content_keys(schema, &content),
+                text: std::mem::take(&mut content.text),
+            }
+        })?;
+        Ok(Self { form, is_strict, content: SchemaContent { text, ..content }, keys })
+    }
+
+    /// The same text by the rules for new schemas, if it is known to pass them.
+    pub(super) fn as_new(&self) -> Option<Self> {
+        let form = self.form.as_new().filter(|_| self.is_strict)?;
+        Some(Self { form, is_strict: true, content: self.content.clone(), keys: self.keys.clone() })
+    }
+
+    /// The parsed schema.
+    pub(crate) fn schema(&self) -> Result<&Schema, RegistryError> {
+        self.form.tree().map_err(|error| parsed_before(&error))
+    }
+
+    /// The same, kept for further comparisons.
+    pub(crate) fn schema_to_compare(&self) -> Result<Schema, RegistryError> {
+        self.form.tree_to_compare().map_err(|error| parsed_before(&error))
     }
 
     /// The answer to the registration of this schema.
-    pub(crate) fn registered(&self, id: SchemaId, version: Version, format: &str) -> Registered {
+    pub(crate) fn registered(&self, id: SchemaId, version: Version, format: &str) -> Result<Registered, RegistryError> {
         let mut content = self.content.clone();
         if !format.is_empty() {
-            content.text = self.schema.formatted(format);
+            content.text = self.schema()?.formatted(format);
         }
-        Registered { id, version, guid: self.keys.guid, content, ts: None, deleted: None, is_new: false }
+        Ok(Registered { id, version, guid: self.keys.guid, content, ts: None, deleted: None, is_new: false })
     }
 
     /// The schema with the metadata and rules that are added; `None` if that changes nothing.
@@ -37,17 +62,28 @@ impl Candidate {
         contract: Contract<'_>,
         latest: Option<&SchemaContent>,
         numbering: Numbering,
-    ) -> Option<Self> {
+    ) -> Result<Option<Self>, RegistryError> {
         let own = &self.content;
         let metadata = own.metadata.as_ref().or_else(|| latest?.metadata.as_ref());
         let rule_set = own.rule_set.as_ref().or_else(|| latest?.rule_set.as_ref());
         let metadata = numbering.apply(contract.metadata(metadata));
         let rule_set = contract.rule_set(rule_set);
         if metadata == own.metadata && rule_set == own.rule_set {
-            return None;
+            return Ok(None);
         }
-        Some(Self::new(self.schema.clone(), SchemaContent { metadata, rule_set, ..own.clone() }))
+        let content = SchemaContent { metadata, rule_set, ..own.clone() };
+        Ok(Some(Self {
+            keys: content_keys(self.schema()?, &content),
+            form: self.form.clone(),
+            is_strict: self.is_strict,
+            content,
+        }))
     }
+}
+
+/// The text of a candidate has parsed before, so this is a bug.
+fn parsed_before(error: &SchemaError) -> RegistryError {
+    StoreError::Broken(format!("a schema does not parse a second time: {error}")).into()
 }
 
 fn content_keys(schema: &Schema, content: &SchemaContent) -> ContentKeys {

@@ -84,7 +84,7 @@ impl Registry {
             return Ok(None);
         }
         let Some(latest) = self.latest_row(&state.subject).await? else { return Ok(None) };
-        let populated = read.candidate.populated(state.contract(), latest.content.as_ref(), Numbering::Off);
+        let populated = read.candidate.populated(state.contract(), latest.content.as_ref(), Numbering::Off)?;
         let Some(candidate) = populated else { return Ok(None) };
         let lookup = self.store.lookup(&state.subject, candidate.keys.equality).await?;
         Ok(Some(ContentRead { state: state.clone(), candidate, lookup }))

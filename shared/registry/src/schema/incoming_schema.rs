@@ -1,25 +1,29 @@
 //! A schema as a request gives it: posted, its references resolved, not yet parsed.
 
+use super::cache::{Form, Source};
 use super::candidate::Candidate;
 use super::references::Resolved;
 use crate::error::Posted;
 use crate::protocol::SubjectState;
 use crate::{InvalidSchema, Limit, Registry, RegistryError, SchemaRequest, Settings};
-use registrar_formats::{NamedText, Schema, Strictness, extent};
-use registrar_model::{ContextName, Reference, SchemaContent, SchemaType, Subject};
+use registrar_formats::{SchemaError, Strictness, extent};
+use registrar_model::{Reference, SchemaContent, SchemaId, SchemaType, Subject};
+use std::sync::Arc;
 
 /// A request's schema with its references resolved, not yet parsed.
 #[derive(Clone, Debug)]
 pub(crate) struct IncomingSchema {
     subject: Subject,
-    request: SchemaRequest,
+    version: i32,
+    id: Option<SchemaId>,
     pub(crate) schema_type: SchemaType,
-    text: String,
+    source: Arc<Source>,
+    /// Without its texts, which are in the source.
     pub(crate) resolved: Resolved,
 }
 
 impl Registry {
-    /// Resolves the references of a request. `text` stands in for a request without one.
+    /// Resolves the references of a request.
     pub(crate) async fn incoming(
         &self,
         subject: &Subject,
@@ -33,15 +37,19 @@ impl Registry {
         if request.references.len() > self.settings.max_references {
             return Err(Limit::References(self.settings.max_references).into());
         }
-        let mut incoming = IncomingSchema {
-            subject: subject.clone(),
-            request: request.clone(),
-            schema_type,
-            text,
-            resolved: Resolved::default(),
-        };
-        let refusal = |details| incoming.unparsable(details);
-        incoming.resolved = self.resolve(subject.context(), &request.references, refusal).await?;
+        let SchemaRequest { version, id, .. } = *request;
+        let (metadata, rule_set) = (request.metadata.clone(), request.rule_set.clone());
+        let mut content =
+            SchemaContent { schema_type, text, references: posted_references(request), metadata, rule_set };
+        let refusal =
+            |details| unparsable(Posted { subject: subject.clone(), version, id, content: content.clone() }, details);
+        let mut resolved = Resolved::default();
+        if !request.references.is_empty() {
+            resolved = Box::pin(self.resolve(subject.context(), &request.references, refusal)).await?;
+            content.references.clone_from(&resolved.references);
+        }
+        let source = Source::new(content, std::mem::take(&mut resolved.texts), Arc::clone(&self.schemas));
+        let incoming = IncomingSchema { subject: subject.clone(), version, id, schema_type, source, resolved };
         self.check_extent(&incoming)?;
         self.admit(incoming.bytes()).await;
         Ok(incoming)
@@ -53,12 +61,12 @@ impl Registry {
         if incoming.bytes() <= nesting.min(values) {
             return Ok(());
         }
-        let own = extent(incoming.schema_type, &incoming.text);
+        let own = extent(incoming.schema_type, &incoming.source.content.text);
         if own.nesting > nesting {
             return Err(Limit::Nesting(nesting).into());
         }
         // Their nesting was checked when they were registered.
-        let others = incoming.resolved.texts.iter().map(|other| extent(incoming.schema_type, &other.text).values);
+        let others = incoming.source.referenced.iter().map(|other| extent(incoming.schema_type, &other.text).values);
         if own.values + others.sum::<usize>() > values {
             return Err(Limit::Values(values).into());
         }
@@ -71,56 +79,28 @@ impl Registry {
         let known = SchemaType::parse(name).filter(|known| self.settings.schema_types.contains(known));
         known.ok_or_else(|| InvalidSchema::UnknownType(name.to_owned()).into())
     }
-
-    /// Parses a stored content for a comparison; also the number of bytes that were parsed.
-    pub(crate) async fn stored_schema(
-        &self,
-        context: &ContextName,
-        content: &SchemaContent,
-    ) -> Result<(Schema, usize), RegistryError> {
-        let broken = |details: String| {
-            let incoming = IncomingSchema::of_stored(context, content);
-            incoming.unparsable(details)
-        };
-        let texts = self.texts_of(context, &content.references, broken).await?;
-        let bytes = bytes(&content.text, &texts);
-        self.admit(bytes).await;
-        registrar_formats::parse(content.schema_type, &content.text, &texts, Strictness::Existing)
-            .map(|schema| (schema, bytes))
-            .map_err(|error| broken(error.to_string()))
-    }
 }
 
 impl IncomingSchema {
-    fn of_stored(context: &ContextName, content: &SchemaContent) -> Self {
-        Self {
-            subject: Subject::new(context.clone(), ""),
-            request: SchemaRequest {
-                metadata: content.metadata.clone(),
-                rule_set: content.rule_set.clone(),
-                ..SchemaRequest::default()
-            },
-            schema_type: content.schema_type,
-            text: content.text.clone(),
-            resolved: Resolved { references: content.references.clone(), ..Resolved::default() },
-        }
-    }
-
     /// How long all texts are together.
     pub(crate) fn bytes(&self) -> usize {
-        bytes(&self.text, &self.resolved.texts)
+        self.source.bytes()
     }
 
     /// The same schema with another text.
     pub(crate) fn with_text(self, text: &str) -> Self {
-        Self { text: text.to_owned(), ..self }
+        Self { source: self.source.with_text(text.to_owned()), ..self }
     }
 
     /// Parses and hashes.
     pub(crate) fn parse(&self, strictness: Strictness) -> Result<Candidate, RegistryError> {
-        let schema = registrar_formats::parse(self.schema_type, &self.text, &self.resolved.texts, strictness)
-            .map_err(|error| self.unparsable(error.to_string()))?;
-        self.candidate(schema, self.resolved.references.clone())
+        let form = Form::new(&self.source, strictness);
+        self.candidate(form, self.resolved.references.clone(), |error| self.unparsable(error.to_string()))
+    }
+
+    /// Parses by the rules for new schemas, unless the lenient reading of this text has shown their result.
+    pub(crate) fn parse_as_new(&self, lenient: &Candidate) -> Result<Candidate, RegistryError> {
+        lenient.as_new().map_or_else(|| self.parse(Strictness::New), Ok)
     }
 
     /// Checks what parsing does not (rest-api.md §6.1 C6): that types resolve, and if the configuration says so that the
@@ -135,79 +115,70 @@ impl IncomingSchema {
             return Ok(());
         }
         let strict = state.effective(settings).validate_fields;
-        candidate.schema.validate(strict).map_err(|error| self.unsound(error.to_string()))
+        candidate.form.validate(strict).map_err(|error| self.unsound(error.to_string()))
     }
 
     /// Checks, also for an import, that the schema has no reference that would have to be fetched.
     pub(crate) fn check_remote(&self, candidate: &Candidate) -> Result<(), RegistryError> {
-        candidate.schema.check_remote().map_err(|error| self.unparsable(error.to_string()))
+        candidate.schema()?.check_remote().map_err(|error| self.unparsable(error.to_string()))
     }
 
     /// The same schema normalized: its text, and its references sorted and without repeats.
     pub(crate) fn normalize(&self, candidate: &Candidate) -> Result<Candidate, RegistryError> {
-        let schema = candidate.schema.normalized().map_err(|error| self.unsound(error.to_string()))?;
         let mut references = candidate.content.references.clone();
         references.sort_by(|a, b| (&a.subject, a.version).cmp(&(&b.subject, b.version)));
         references.dedup();
-        self.candidate(schema, references)
+        self.candidate(candidate.form.normalized(), references, |error| self.unsound(error.to_string()))
     }
 
     /// A Protobuf text of comments alone may become empty when it is normalized. An answer cannot show that, and sent back it
     /// would not be a schema.
-    fn candidate(&self, schema: Schema, references: Vec<Reference>) -> Result<Candidate, RegistryError> {
-        if schema.text().trim().is_empty() {
-            return Err(InvalidSchema::Empty.into());
-        }
-        let content = SchemaContent {
-            schema_type: self.schema_type,
-            text: schema.text().to_owned(),
-            references,
-            metadata: self.request.metadata.clone(),
-            rule_set: self.request.rule_set.clone(),
-        };
-        Ok(Candidate::new(schema, content))
+    fn candidate(
+        &self,
+        form: Form,
+        references: Vec<Reference>,
+        refusal: impl FnOnce(SchemaError) -> RegistryError,
+    ) -> Result<Candidate, RegistryError> {
+        let (metadata, rule_set) = (self.source.content.metadata.clone(), self.source.content.rule_set.clone());
+        let content =
+            SchemaContent { schema_type: self.schema_type, text: String::new(), references, metadata, rule_set };
+        let candidate = Candidate::new(form, content).map_err(refusal)?;
+        if candidate.content.text.trim().is_empty() { Err(InvalidSchema::Empty.into()) } else { Ok(candidate) }
     }
 
     /// The refusal of a text that does not parse; it repeats the request.
     pub(crate) fn unparsable(&self, details: String) -> RegistryError {
-        InvalidSchema::Unparsable { request: self.posted(), details }.into()
+        unparsable(self.posted(), details)
     }
 
     /// The refusal of a schema that parses and is invalid nevertheless; it repeats the request, too.
     fn unsound(&self, details: String) -> RegistryError {
-        InvalidSchema::Unsound { request: self.posted(), details }.into()
+        InvalidSchema::Unsound { request: Box::new(self.posted()), details }.into()
     }
 
-    fn posted(&self) -> Box<Posted> {
-        let content = SchemaContent {
-            schema_type: self.schema_type,
-            text: self.text.clone(),
-            references: if self.resolved.references.is_empty() {
-                self.posted_references()
-            } else {
-                self.resolved.references.clone()
-            },
-            metadata: self.request.metadata.clone(),
-            rule_set: self.request.rule_set.clone(),
-        };
-        Box::new(Posted { subject: self.subject.clone(), version: self.request.version, id: self.request.id, content })
-    }
-
-    /// For the message alone, which has "null" for a text that is absent.
-    fn posted_references(&self) -> Vec<Reference> {
-        let posted = self.request.references.iter();
-        let printed = |text: &Option<String>| text.clone().unwrap_or_else(|| "null".to_owned());
-        posted
-            .map(|reference| Reference {
-                name: printed(&reference.name),
-                subject: printed(&reference.subject),
-                version: reference.version.unwrap_or_default(),
-            })
-            .collect()
+    fn posted(&self) -> Posted {
+        Posted {
+            subject: self.subject.clone(),
+            version: self.version,
+            id: self.id,
+            content: self.source.content.clone(),
+        }
     }
 }
 
-/// How long a text and those it refers to are together.
-pub(crate) fn bytes(text: &str, others: &[NamedText]) -> usize {
-    text.len() + others.iter().map(|other| other.text.len()).sum::<usize>()
+pub(super) fn unparsable(posted: Posted, details: String) -> RegistryError {
+    InvalidSchema::Unparsable { request: Box::new(posted), details }.into()
+}
+
+/// For the message alone, which has "null" for a text that is absent.
+fn posted_references(request: &SchemaRequest) -> Vec<Reference> {
+    let posted = request.references.iter();
+    let printed = |text: &Option<String>| text.clone().unwrap_or_else(|| "null".to_owned());
+    posted
+        .map(|reference| Reference {
+            name: printed(&reference.name),
+            subject: printed(&reference.subject),
+            version: reference.version.unwrap_or_default(),
+        })
+        .collect()
 }

@@ -1,12 +1,15 @@
 //! A schema that a request brings: its references, its parsed form and hashes, the metadata and rules that are added to it,
 //! and the version of a subject that has it already.
 
+mod cache;
 mod candidate;
 mod content_read;
 mod find;
 mod incoming_schema;
 mod references;
+mod stored;
 
+pub(crate) use cache::SchemaCache;
 pub(crate) use candidate::{Candidate, Contract, Numbering};
 pub(crate) use content_read::{ContentRead, Normalize};
 pub(crate) use find::{Among, FoundVersion, Wanted};

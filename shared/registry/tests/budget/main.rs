@@ -1,4 +1,4 @@
-//! The cost of each operation: every row of the budget, measured through the meter over the embedded database. Prints
+//! The cost of each operation: every row of the budget, measured through the meter over each kind of table. Prints
 //! the table, and fails if a row is over its budget.
 
 #![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a test fails by panicking and prints its figures")]
@@ -91,5 +91,5 @@ fn report(table: TestTable, rows: &[Row]) -> bool {
 }
 
 fn calls(usage: &Usage) -> String {
-    usage.calls.iter().map(|(operation, times)| format!("{times} {operation}")).collect::<Vec<_>>().join(", ")
+    usage.calls.iter().map(|(operation, times)| format!("{times} {operation:?}")).collect::<Vec<_>>().join(", ")
 }

@@ -1,7 +1,8 @@
 //! The record of a context.
 
 use crate::StoreError;
-use crate::attributes::{Attributes, Item};
+use crate::attributes::Attributes;
+use crate::table::Item;
 
 pub(crate) const DESCRIPTION: &str = "ds";
 

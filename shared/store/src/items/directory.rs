@@ -1,7 +1,8 @@
 //! The list of a context's subjects.
 
 use crate::StoreError;
-use crate::attributes::{Attributes, Item};
+use crate::attributes::Attributes;
+use crate::table::Item;
 use registrar_model::{ContextName, Subject};
 
 pub(crate) const STATE: &str = "st";
@@ -35,7 +36,7 @@ pub struct DirectoryEntry {
 impl DirectoryEntry {
     pub(crate) fn decode(context: &ContextName, item: &Item) -> Result<Self, StoreError> {
         let item = Attributes(item);
-        let sk = item.text("sk")?;
+        let sk = item.0.sort_key();
         let name = sk.strip_prefix('=').ok_or_else(|| StoreError::Broken(format!("directory key {sk}")))?;
         let state = match item.optional_text(STATE)? {
             None => None,

@@ -2,7 +2,8 @@
 
 use super::schema_id;
 use crate::StoreError;
-use crate::attributes::{Attributes, Item};
+use crate::attributes::Attributes;
+use crate::table::Item;
 use registrar_model::{Guid, SchemaId};
 
 pub(crate) const USES: &str = "us";

@@ -2,8 +2,9 @@
 
 use super::optional_version;
 use crate::StoreError;
-use crate::attributes::{Attributes, Item};
+use crate::attributes::Attributes;
 use crate::codec::{Vault, decode_config};
+use crate::table::Item;
 use registrar_model::{Config, Mode, Version};
 
 pub(crate) const REVISION: &str = "tag";

@@ -2,8 +2,9 @@
 
 use super::{schema_id, version};
 use crate::StoreError;
-use crate::attributes::{Attributes, Item};
+use crate::attributes::Attributes;
 use crate::items::Head;
+use crate::table::Item;
 use registrar_model::{MetadataDiscriminator, SchemaId, Sha256Hash, Version};
 
 pub(crate) const SEVERAL: &str = "du";

@@ -1,8 +1,9 @@
 //! A resource with its associations: the same in the item that holds it and in those that it is found by.
 
 use crate::StoreError;
-use crate::attributes::{Attributes, Item};
+use crate::attributes::Attributes;
 use crate::codec::decode_resource;
+use crate::table::Item;
 use registrar_model::{Association, Resource};
 
 pub(crate) const BODY: &str = "as";

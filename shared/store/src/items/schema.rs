@@ -1,9 +1,8 @@
 //! A schema by id.
 
 use crate::StoreError;
-use crate::attributes::{Attributes, Item};
-use crate::blob::Body;
-use crate::keyring::Keyring;
+use crate::attributes::Attributes;
+use crate::table::Item;
 use registrar_model::{Guid, SchemaContent, Sha256Hash};
 
 pub(crate) const CHUNKS: &str = "ck";
@@ -20,26 +19,21 @@ pub struct SchemaItem {
 }
 
 /// A schema item whose body may still have to be fetched.
-pub(crate) struct SchemaHead {
+pub(crate) struct SchemaHead<'a> {
     pub(crate) hash: Sha256Hash,
     pub(crate) guid: Guid,
     pub(crate) chunks: u16,
-    pub(crate) body: Option<Vec<u8>>,
+    pub(crate) body: Option<&'a [u8]>,
 }
 
-impl SchemaHead {
-    pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
+impl<'a> SchemaHead<'a> {
+    pub(crate) fn decode(item: &'a Item) -> Result<Self, StoreError> {
         let item = Attributes(item);
         Ok(Self {
             hash: Sha256Hash(item.digest(super::version::HASH)?),
             guid: Guid(item.digest(super::version::GUID)?),
             chunks: item.optional_number(CHUNKS)?.unwrap_or(0),
-            body: item.optional_binary(super::version::BODY)?.map(<[u8]>::to_vec),
+            body: item.optional_binary(super::version::BODY)?,
         })
-    }
-
-    pub(crate) fn complete(self, body: &[u8], keys: &Keyring) -> Result<SchemaItem, StoreError> {
-        let content = Body::decode(body, self.hash, keys)?;
-        Ok(SchemaItem { hash: self.hash, guid: self.guid, content })
     }
 }

@@ -2,10 +2,11 @@
 
 use super::head::{CONFIG, MODE, REVISION, decode_mode};
 use crate::StoreError;
-use crate::attributes::{Attributes, Item};
+use crate::attributes::Attributes;
 use crate::codec::{Vault, decode_config};
 use crate::key::Scope;
 use crate::keyring::{Keyring, Part, SealPlace};
+use crate::table::Item;
 use registrar_model::{Config, Mode};
 
 pub(crate) const GLOBAL_CONFIG: &str = "gc";

@@ -1,8 +1,9 @@
 //! Which version of which subject uses an id.
 
 use crate::StoreError;
-use crate::attributes::{Attributes, Item};
+use crate::attributes::Attributes;
 use crate::key::{USAGE_PREFIX, unescape};
+use crate::table::Item;
 use registrar_model::{ContextName, Subject, Version};
 
 /// One user of a schema id.
@@ -19,7 +20,7 @@ pub struct Usage {
 impl Usage {
     pub(crate) fn decode(context: &ContextName, item: &Item) -> Result<Self, StoreError> {
         let item = Attributes(item);
-        let sk = item.text("sk")?;
+        let sk = item.0.sort_key();
         let parsed = sk.strip_prefix(USAGE_PREFIX).and_then(|rest| rest.rsplit_once('#'));
         let version = parsed.and_then(|(_, number)| number.parse().ok()).and_then(Version::new);
         let (Some((name, _)), Some(version)) = (parsed, version) else {

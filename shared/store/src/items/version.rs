@@ -1,12 +1,11 @@
 //! The row of one version of a subject.
 
 use super::{schema_id, version};
-use crate::StoreError;
-use crate::attributes::{Attributes, Item};
-use crate::blob::Body;
+use crate::attributes::Attributes;
 use crate::codec::decode_targets;
 use crate::items::Head;
-use crate::keyring::Keyring;
+use crate::table::Item;
+use crate::{Store, StoreError};
 use registrar_model::{Guid, MetadataDiscriminator, SchemaContent, SchemaId, Sha256Hash, Subject, Version};
 
 pub(crate) const NUMBER: &str = "vn";
@@ -94,9 +93,9 @@ impl VersionRow {
     }
 
     /// Expands the content in the row; false if the content is in the schema item.
-    pub(crate) fn expand(&mut self, keys: &Keyring) -> Result<bool, StoreError> {
+    pub(crate) fn expand(&mut self, store: &Store) -> Result<bool, StoreError> {
         if self.content.is_none() {
-            self.content = self.body.as_deref().map(|body| Body::decode(body, self.hash, keys)).transpose()?;
+            self.content = self.body.as_deref().map(|body| store.content(body, self.hash)).transpose()?;
         }
         Ok(self.content.is_some())
     }

@@ -8,8 +8,9 @@ use crate::items::ResourceItem;
 use crate::items::head::{ASSOCIATIONS, STRONG};
 use crate::items::resource::BODY;
 use crate::key::Key;
-use crate::plan::{Change, Edit, Guard, GuardName, Plan, Test};
+use crate::plan::{Guard, GuardName, Plan};
 use crate::protocol_guard::PlanName;
+use crate::table::{Change, Edit, Test, Value};
 use registrar_model::{Association, Lifecycle, Resource, Subject};
 
 /// A change of a resource's associations that has been decided.
@@ -80,10 +81,7 @@ fn write_associations(plan: &mut Plan, change: &AssociationChange<'_>) {
     }
 }
 
-fn item(
-    resource: &Resource,
-    associations: &[Association],
-) -> Vec<(&'static str, aws_sdk_dynamodb::types::AttributeValue)> {
+fn item(resource: &Resource, associations: &[Association]) -> Vec<(&'static str, Value<'static>)> {
     vec![(BODY, binary(encode_resource(resource, associations)))]
 }
 

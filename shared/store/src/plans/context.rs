@@ -2,8 +2,9 @@
 
 use crate::items::head::REVISION;
 use crate::key::Key;
-use crate::plan::{Change, Guard, GuardName, Plan, Test};
+use crate::plan::{Guard, GuardName, Plan};
 use crate::protocol_guard::PlanName;
+use crate::table::{Change, Test};
 use registrar_model::ContextName;
 
 /// The transaction that removes a context's record, once the context was found empty after its settings had moved to

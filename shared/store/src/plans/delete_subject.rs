@@ -9,9 +9,9 @@ use crate::items::head::{
     TOTAL,
 };
 use crate::key::Key;
-use crate::plan::{Change, Edit, Guard, GuardName, Plan, Test};
+use crate::plan::{Guard, GuardName, Plan};
 use crate::protocol_guard::PlanName;
-use aws_sdk_dynamodb::types::AttributeValue;
+use crate::table::{Change, Edit, Test, Value};
 use registrar_model::Mode;
 
 /// The transaction of a soft delete: rows created up to now are dead.
@@ -36,7 +36,7 @@ pub fn clear_subject(seen: Seen<'_>, mode: Mode) -> Plan {
     let mut edits = no_rows(seen);
     edits.push(Edit::Set(MODE, mode_value(mode)));
     seen.write_head(&mut plan, edits, unreferenced(seen));
-    let listed = vec![Edit::Remove(STATE), Edit::Set(HAS_MODE, AttributeValue::Bool(true))];
+    let listed = vec![Edit::Remove(STATE), Edit::Set(HAS_MODE, Value::Flag(true))];
     plan.push(Key::Directory(seen.subject.clone()), Change::Update(listed), Vec::new());
     plan
 }

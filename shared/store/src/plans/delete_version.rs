@@ -3,7 +3,7 @@
 use super::references::ReferenceLedger;
 use super::uses::{DeletedRow, UseLedger};
 use super::{Seen, set_version};
-use crate::attributes::{binary, number};
+use crate::attributes::{binary, number, text};
 use crate::items::VersionRow;
 use crate::items::head::{CONFIG, HAS_REFERENCES, HIGHEST, LATEST, LIVE, MODE, TOTAL};
 use crate::items::lookup::SEVERAL;
@@ -11,9 +11,9 @@ use crate::items::version::{
     CREATED_AT_REVISION, DELETED, DISCRIMINATOR, HASH, ID, NUMBER, REFS_REVISION, WRITTEN, encode_discriminator,
 };
 use crate::key::Key;
-use crate::plan::{Change, Edit, Guard, GuardName, Plan, PlanError, Test};
+use crate::plan::{Guard, GuardName, Plan, PlanError};
 use crate::protocol_guard::PlanName;
-use aws_sdk_dynamodb::types::AttributeValue;
+use crate::table::{Change, Edit, Test, Value};
 use registrar_model::{Sha256Hash, Subject, Version};
 use std::collections::BTreeSet;
 
@@ -54,7 +54,7 @@ pub fn soft_delete_version(delete: &SoftDeleteVersion<'_>) -> Plan {
     if live == 0 {
         seen.list_as(&mut plan, false);
     }
-    let edits = vec![Edit::Set(DELETED, AttributeValue::Bool(true)), Edit::Set(WRITTEN, number(delete.written))];
+    let edits = vec![Edit::Set(DELETED, Value::Flag(true)), Edit::Set(WRITTEN, number(delete.written))];
     let unreferenced = Guard::new(GuardName::VersionRefs, Test::Counts(REFS_REVISION, delete.row.refs_revision));
     plan.push(Key::Version(seen.subject.clone(), delete.row.version), Change::Update(edits), vec![unreferenced]);
     let usage = Key::Usage(seen.subject.clone(), delete.row.id, delete.row.version);
@@ -115,26 +115,24 @@ impl LookupAfter {
         let change = match self {
             Self::Keep => return,
             Self::Gone => Change::Delete,
-            Self::Deleted => Change::Update(vec![Edit::Set(DELETED, AttributeValue::Bool(true))]),
+            Self::Deleted => Change::Update(vec![Edit::Set(DELETED, Value::Flag(true))]),
             Self::Means(row) => Change::Put(lookup_item(row)),
         };
         plan.push(Key::Lookup(subject.clone(), equality), change, Vec::new());
     }
 }
 
-fn lookup_item(row: &VersionRow) -> Vec<(&'static str, AttributeValue)> {
+fn lookup_item(row: &VersionRow) -> Vec<(&'static str, Value<'static>)> {
     let mut item = vec![
         (NUMBER, number(row.version.get())),
         (ID, number(row.id.get())),
         (HASH, binary(row.hash.0)),
         (CREATED_AT_REVISION, number(row.created_at_revision)),
-        (SEVERAL, AttributeValue::Bool(true)),
+        (SEVERAL, Value::Flag(true)),
     ];
-    item.extend(
-        encode_discriminator(&row.discriminator).map(|discriminator| (DISCRIMINATOR, AttributeValue::S(discriminator))),
-    );
+    item.extend(encode_discriminator(&row.discriminator).map(|discriminator| (DISCRIMINATOR, text(discriminator))));
     if row.deleted {
-        item.push((DELETED, AttributeValue::Bool(true)));
+        item.push((DELETED, Value::Flag(true)));
     }
     item
 }

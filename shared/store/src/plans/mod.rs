@@ -21,13 +21,13 @@ pub use settings::{SettingsChange, SubjectSettings, set_scope, set_subject_setti
 pub use sweep::{end_purge, sweep_rows};
 pub use uses::DeletedRow;
 
-use crate::attributes::number;
+use crate::attributes::{number, text};
 use crate::items::Head;
 use crate::items::directory::{DELETED, LIVE, STATE};
 use crate::items::head::REVISION;
 use crate::key::{Key, Scope};
-use crate::plan::{Change, Edit, Guard, GuardName, Plan, Test};
-use aws_sdk_dynamodb::types::AttributeValue;
+use crate::plan::{Guard, GuardName, Plan};
+use crate::table::{Change, Edit, Test};
 use registrar_model::Subject;
 
 /// One copy of a scope's settings as it was read.
@@ -81,7 +81,7 @@ impl Seen<'_> {
 
     /// Shows the subject in the lists as having live versions, or only deleted ones.
     fn list_as(&self, plan: &mut Plan, live: bool) {
-        let state = AttributeValue::S(if live { LIVE } else { DELETED }.to_owned());
+        let state = text(if live { LIVE } else { DELETED });
         plan.push(Key::Directory(self.subject.clone()), Change::Update(vec![Edit::Set(STATE, state)]), Vec::new());
     }
 

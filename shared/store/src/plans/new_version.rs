@@ -3,7 +3,7 @@
 use super::references::{ReferenceLedger, ReferenceTarget};
 use super::uses::{DeletedRow, UseLedger};
 use super::{LookupAfter, Seen, set_version};
-use crate::attributes::{binary, number};
+use crate::attributes::{binary, number, text};
 use crate::blob::Body;
 use crate::codec::encode_targets;
 use crate::items::head::{HAS_REFERENCES, HIGHEST, LATEST, LIVE, TOTAL};
@@ -15,9 +15,9 @@ use crate::items::version::{
 use crate::items::{Fingerprint, Lookup, Target};
 use crate::key::Key;
 use crate::keyring::Keyring;
-use crate::plan::{Change, Edit, Guard, GuardName, Plan, PlanError, Test};
+use crate::plan::{Guard, GuardName, Plan, PlanError};
 use crate::protocol_guard::PlanName;
-use aws_sdk_dynamodb::types::AttributeValue;
+use crate::table::{Change, Edit, Test, Value};
 use registrar_model::{Guid, MetadataDiscriminator, SchemaContent, SchemaId, Sha256Hash, Version};
 use std::collections::BTreeSet;
 
@@ -115,7 +115,7 @@ fn write_head(plan: &mut Plan, new: &NewVersion<'_>) {
         Edit::Set(TOTAL, number((head.total + 1).saturating_sub(replaced + overwritten))),
     ];
     if !new.targets.is_empty() {
-        edits.push(Edit::Set(HAS_REFERENCES, AttributeValue::Bool(true)));
+        edits.push(Edit::Set(HAS_REFERENCES, Value::Flag(true)));
     }
     new.seen.write_head(plan, edits, Vec::new());
     if head.live == 0 {
@@ -142,9 +142,10 @@ fn write_row(plan: &mut Plan, new: &NewVersion<'_>, body: &Body) {
         (BODY, body.fits_inline().then(|| body.0.clone())),
     ];
     let discriminator = encode_discriminator(&new.keys.discriminator);
-    edits.push(discriminator.map_or(Edit::Remove(DISCRIMINATOR), |discriminator| {
-        Edit::Set(DISCRIMINATOR, AttributeValue::S(discriminator))
-    }));
+    edits.push(
+        discriminator
+            .map_or(Edit::Remove(DISCRIMINATOR), |discriminator| Edit::Set(DISCRIMINATOR, text(discriminator))),
+    );
     for (name, value) in optional {
         edits.push(value.map_or(Edit::Remove(name), |bytes| Edit::Set(name, binary(bytes))));
     }
@@ -162,11 +163,10 @@ fn write_lookup(plan: &mut Plan, new: &NewVersion<'_>) {
         (CREATED_AT_REVISION, number(new.seen.next_revision())),
     ];
     item.extend(
-        encode_discriminator(&new.keys.discriminator)
-            .map(|discriminator| (DISCRIMINATOR, AttributeValue::S(discriminator))),
+        encode_discriminator(&new.keys.discriminator).map(|discriminator| (DISCRIMINATOR, text(discriminator))),
     );
     if new.lookup.is_some_and(|lookup| lookup.several || !goes(lookup.version)) {
-        item.push((SEVERAL, AttributeValue::Bool(true)));
+        item.push((SEVERAL, Value::Flag(true)));
     }
     plan.push(Key::Lookup(new.seen.subject.clone(), new.keys.equality), Change::Put(item), Vec::new());
     if let Some(old) = new.overwritten.filter(|old| old.row.row.equality != new.keys.equality) {

@@ -7,7 +7,8 @@ use crate::items::head::{
 };
 use crate::items::version::{CREATED_AT_REVISION, DELETED, REFS, REFS_REVISION};
 use crate::key::Key;
-use crate::plan::{Change, Edit, Guard, GuardName, Plan, Test};
+use crate::plan::{Guard, GuardName, Plan};
+use crate::table::{Change, Edit, Test};
 use registrar_model::{Subject, Version};
 use std::collections::{BTreeMap, BTreeSet};
 

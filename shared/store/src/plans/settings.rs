@@ -2,7 +2,7 @@
 
 use super::{Seen, SettingsSeen};
 use crate::StoreError;
-use crate::attributes::{binary, number};
+use crate::attributes::{binary, number, text};
 use crate::codec::{Vault, encode_config};
 use crate::items::SettingsItem;
 use crate::items::directory::{ALIAS, HAS_MODE};
@@ -10,9 +10,9 @@ use crate::items::head::{CONFIG, MODE, REVISION};
 use crate::items::settings::{GLOBAL_CONFIG, GLOBAL_MODE};
 use crate::key::{COPIES, Key, Scope};
 use crate::keyring::{Keyring, Part, SealPlace};
-use crate::plan::{Change, Edit, Guard, GuardName, Plan, Test};
+use crate::plan::{Guard, GuardName, Plan};
 use crate::protocol_guard::PlanName;
-use aws_sdk_dynamodb::types::AttributeValue;
+use crate::table::{Change, Edit, Test, Value};
 use registrar_model::{Config, Mode};
 
 /// A subject's own settings after a change.
@@ -51,8 +51,8 @@ fn list_settings(plan: &mut Plan, seen: Seen<'_>, has_mode: bool, alias: Option<
         seen.unlist(plan);
         return;
     }
-    let mode = if has_mode { Edit::Set(HAS_MODE, AttributeValue::Bool(true)) } else { Edit::Remove(HAS_MODE) };
-    let alias = alias.map_or(Edit::Remove(ALIAS), |alias| Edit::Set(ALIAS, AttributeValue::S(alias.to_owned())));
+    let mode = if has_mode { Edit::Set(HAS_MODE, Value::Flag(true)) } else { Edit::Remove(HAS_MODE) };
+    let alias = alias.map_or(Edit::Remove(ALIAS), |alias| Edit::Set(ALIAS, text(alias.to_owned())));
     plan.push(Key::Directory(seen.subject.clone()), Change::Update(vec![mode, alias]), Vec::new());
 }
 
@@ -102,6 +102,6 @@ pub fn stored_size(config: &Config) -> usize {
     encode_config(config, &vault).map_or(usize::MAX, |bytes| bytes.len())
 }
 
-pub(super) fn mode_value(mode: Mode) -> AttributeValue {
-    AttributeValue::S(mode.name().to_owned())
+pub(super) fn mode_value(mode: Mode) -> Value<'static> {
+    text(mode.name())
 }

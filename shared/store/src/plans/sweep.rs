@@ -6,8 +6,9 @@ use crate::attributes::number;
 use crate::items::head::PURGE_REVISION;
 use crate::items::version::CREATED_AT_REVISION;
 use crate::key::Key;
-use crate::plan::{Change, Edit, Guard, GuardName, Plan, PlanError, Test};
+use crate::plan::{Guard, GuardName, Plan, PlanError};
 use crate::protocol_guard::PlanName;
+use crate::table::{Change, Edit, Test};
 use registrar_model::{Sha256Hash, Subject};
 use std::collections::BTreeSet;
 

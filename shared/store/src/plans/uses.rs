@@ -8,8 +8,8 @@ use crate::items::schema::CHUNKS;
 use crate::items::version::{BODY, GUID, HASH, ID};
 use crate::items::{Fingerprint, VersionRow};
 use crate::key::Key;
-use crate::plan::{Change, Edit, Guard, GuardName, Plan, PlanError, Test};
-use aws_sdk_dynamodb::types::AttributeValue;
+use crate::plan::{Guard, GuardName, Plan, PlanError};
+use crate::table::{Change, Edit, Test, Value};
 use registrar_model::{ContextName, Guid, SchemaId, Sha256Hash};
 use std::collections::BTreeMap;
 
@@ -166,7 +166,7 @@ fn lost_uses(uses: &IdUses) -> Option<u64> {
     uses.before.checked_sub(uses.after).filter(|&lost| lost > 0)
 }
 
-fn fingerprint_item(id: SchemaId, uses: &IdUses) -> Vec<(&'static str, AttributeValue)> {
+fn fingerprint_item(id: SchemaId, uses: &IdUses) -> Vec<(&'static str, Value<'static>)> {
     let mut item = vec![(ID, number(id.get())), (USES, number(uses.after)), (GUID, binary(uses.guid.0))];
     if uses.chunks > 0 {
         item.push((CHUNKS, number(uses.chunks)));

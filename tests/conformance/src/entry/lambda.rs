@@ -6,7 +6,7 @@ use super::{EntryPoint, Session, settings};
 use crate::Result;
 use crate::case::Environment;
 use crate::exchange::{Reply, Request};
-use registrar_harness::in_memory_registry;
+use registrar_harness::TestTable;
 use registrar_http::{Access, HttpOptions, HttpService, service};
 use registrar_lambda::{EventConfig, handle};
 use registrar_registry::Registry;
@@ -97,7 +97,7 @@ struct Functions<E> {
 impl<E: Fn(&Request) -> Value + 'static> Functions<E> {
     fn open(environment: &Environment, split: Split, event: E) -> Result<Box<dyn Session>> {
         let runtime = runtime()?;
-        let table = runtime.block_on(in_memory_registry(Runtime::system()));
+        let table = runtime.block_on(TestTable::DynamoDb.registry(Runtime::system()));
         let settings = settings(environment)?;
         // Uses a key for sensitive metadata, unlike the service in the process. The answers must be equal.
         let store = table.store.with_keys(data_key()?);

@@ -6,7 +6,7 @@ use crate::case::Environment;
 use crate::exchange::{Reply, Request};
 use bytes::Bytes;
 use http::{HeaderName, HeaderValue, Method, Uri};
-use registrar_harness::in_memory_registry;
+use registrar_harness::TestTable;
 use registrar_http::{HttpService, service};
 use registrar_store::Runtime;
 
@@ -26,7 +26,7 @@ impl EntryPoint for Service {
     fn open(&self, environment: &Environment) -> Result<Box<dyn Session>> {
         let runtime = runtime()?;
         let settings = settings(environment)?;
-        let table = runtime.block_on(in_memory_registry(Runtime::system()));
+        let table = runtime.block_on(TestTable::Embedded.registry(Runtime::system()));
         Ok(Box::new(Opened { service: service(table.registry_with(settings.registry), settings.http), runtime }))
     }
 }

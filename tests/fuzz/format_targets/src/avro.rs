@@ -1,6 +1,6 @@
 //! Avro: texts and pairs.
 
-use registrar_formats::{NamedText, Schema, Strictness, compatibility, parse};
+use registrar_formats::{NamedText, Schema, Strictness, compatibility, parse, parse_once};
 use registrar_model::{Policy, SchemaType};
 
 use super::tags::tag;
@@ -11,9 +11,17 @@ fn read(text: &str, references: &[NamedText], strictness: Strictness) -> Option<
 }
 
 /// A text, and texts whose types it may use.
+///
+/// # Panics
+/// On a finding.
 pub fn avro_text(data: &[u8]) {
     with_each_strictness(data, |text, references, strictness| {
-        if let Some(schema) = read(text, references, strictness) {
+        let schema = read(text, references, strictness);
+        let once = parse_once(SchemaType::Avro, text, references).ok();
+        let once = if strictness == Strictness::New { once.as_ref().and_then(Schema::as_new) } else { once };
+        let texts = |schema: &Schema| (schema.text().to_owned(), schema.equality_text(), schema.normalized().is_ok());
+        assert_eq!(once.as_ref().map(texts), schema.as_ref().map(texts), "one reading for both rules");
+        if let Some(schema) = schema {
             exercise(&schema, references, strictness);
         }
     });

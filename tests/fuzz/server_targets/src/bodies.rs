@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use bytes::Bytes;
 use http::{Method, Request, StatusCode, Uri};
-use registrar_harness::{InMemory, comes_of_imports, in_memory_registry, instant_runtime};
+use registrar_harness::{InMemory, TestTable, comes_of_imports, instant_runtime};
 use registrar_http::{HttpService, ServerSettings, service};
 use registrar_registry::Registry;
 use registrar_store::{DataKey, Keyring};
@@ -18,22 +18,23 @@ use crate::{block_on, parts};
 const MAX_REQUESTS: usize = 12;
 
 thread_local! {
-    /// An empty table. It is replaced after every input that has written to it.
-    static TABLE: RefCell<Option<InMemory>> = const { RefCell::new(None) };
+    /// An empty table of each kind. It is replaced after every input that has written to it.
+    static TABLES: RefCell<[Option<InMemory>; 2]> = const { RefCell::new([None, None]) };
 }
 
-/// Takes a table to which nothing was written.
-pub(crate) fn empty_table() -> InMemory {
-    let kept = TABLE.with(|table| table.borrow_mut().take());
-    kept.unwrap_or_else(|| block_on(in_memory_registry(instant_runtime(1))))
+/// Takes a table to which nothing was written. The input decides its kind, so that a finding repeats.
+pub(crate) fn empty_table(input: &[u8]) -> InMemory {
+    let kind = TestTable::ALL[input.iter().fold(0, |odd, byte| odd ^ usize::from(byte & 1))];
+    let kept = TABLES.with_borrow_mut(|tables| tables[kind as usize].take());
+    kept.unwrap_or_else(|| block_on(kind.registry(instant_runtime(1))))
 }
 
 /// Keeps a table for the next input, if nothing was written to it.
 pub(crate) fn give_back(table: InMemory) {
     let called = table.faults.reset();
-    let reads = ["GetItem", "BatchGetItem", "Query"];
-    if called.iter().all(|operation| reads.contains(&operation.as_str())) {
-        TABLE.with(|kept| *kept.borrow_mut() = Some(table));
+    if called.iter().all(|operation| operation.is_read()) {
+        let kind = table.kind();
+        TABLES.with_borrow_mut(|tables| tables[kind as usize] = Some(table));
     }
 }
 
@@ -44,7 +45,7 @@ pub(crate) fn give_back(table: InMemory) {
 /// If a rule is broken.
 pub fn bodies(data: &[u8]) {
     let (settings, requests): (Vec<&[u8]>, Vec<&[u8]>) = parts(data).partition(|part| part.starts_with(b"="));
-    let table = empty_table();
+    let table = empty_table(data);
     let server = server(&table, &settings);
     for request in requests.into_iter().take(MAX_REQUESTS) {
         let (line, body) = split_line(request);
@@ -64,7 +65,7 @@ pub fn bodies(data: &[u8]) {
 /// # Panics
 /// If the table is in a state that the registry must not leave it in.
 pub(crate) fn audited(table: &InMemory) -> bool {
-    if table.faults.reset().iter().all(|operation| operation.contains("Get") || operation == "Query") {
+    if table.faults.reset().iter().all(|operation| operation.is_read()) {
         return false;
     }
     let written = block_on(subjects(table));

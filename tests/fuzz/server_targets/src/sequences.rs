@@ -37,7 +37,7 @@ fn calls() -> Result<Vec<Call>, String> {
 /// If a rule is broken.
 pub fn sequences(data: &[u8]) {
     let (choices, _) = data.as_chunks::<2>();
-    let table = empty_table();
+    let table = empty_table(data);
     let server = server(&table, &[]);
     let mut is_written = false;
     for choice in choices.iter().take(MAX_CALLS) {

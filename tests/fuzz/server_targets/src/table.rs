@@ -2,8 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use aws_sdk_dynamodb::types::AttributeValue;
-use aws_smithy_types::Blob;
 use bytes::Bytes;
 use http::{Request, StatusCode, Uri};
 use registrar_harness::InMemory;
@@ -13,7 +11,8 @@ use registrar_model::{
     SchemaType, Sha256Hash, Subject, SubjectPrefix, Version, VersionSpec,
 };
 use registrar_registry::{Registry, Settings};
-use registrar_store::{ContentKeys, DataKey, Head, Key, Keyring, NewVersion, Outcome, Scope, Seen, Store, new_version};
+use registrar_store::table::{Outcome, Value};
+use registrar_store::{ContentKeys, DataKey, Head, Key, Keyring, NewVersion, Scope, Seen, Store, new_version};
 
 use crate::bodies::{empty_table, give_back};
 use crate::{block_on, parts};
@@ -123,7 +122,7 @@ fn ring(byte: u8) -> Keyring {
 fn content(data: &[u8]) {
     let content = Texts::of(data).content();
     for keys in [Keyring::default(), ring(1)] {
-        let table = empty_table();
+        let table = empty_table(data);
         let store = table.store.clone().with_keys(keys);
         block_on(written_and_read(&store, &content));
         give_back(table);
@@ -201,7 +200,7 @@ const QUESTIONS: [(&str, &str, &str); 12] = [
 
 /// Damaged attributes give an error that names them, or are ignored; nothing panics.
 fn damage(data: &[u8]) {
-    let table = empty_table();
+    let table = empty_table(data);
     let registry = Registry::new(table.store.clone().with_keys(ring(1)), Settings::default());
     let server = service(registry, HttpOptions::default());
     let ask = |(method, target, body): &(&str, &str, &'static str)| {
@@ -222,47 +221,38 @@ fn damage(data: &[u8]) {
 
 /// For each part: a byte for the item, a byte for the attribute, a byte for the type of the value, then the value.
 async fn damaged(table: &InMemory, data: &[u8]) {
-    let scanned = table.client.scan().table_name("registrar").send().await;
-    let mut items = scanned.map(|found| found.items.unwrap_or_default()).unwrap_or_default();
-    let key = |item: &HashMap<String, AttributeValue>| format!("{:?} {:?}", item.get("pk"), item.get("sk"));
-    items.sort_by_key(key);
+    let mut items: Vec<_> = table.audit.items().await.into_iter().collect();
     for part in parts(data).take(4) {
         let [which, attribute, kind, value @ ..] = part else { continue };
         let count = items.len().max(1);
-        let Some(item) = items.get_mut(usize::from(*which) % count) else { return };
-        let mut names: Vec<String> =
-            item.keys().filter(|name| !matches!(name.as_str(), "pk" | "sk")).cloned().collect();
-        names.sort();
+        let Some(((pk, _), item)) = items.get_mut(usize::from(*which) % count) else { return };
+        let names: Vec<&str> = item.attributes().map(|(name, _)| name).collect();
         if names.is_empty() {
             continue;
         }
-        let name = names[usize::from(*attribute) % names.len()].clone();
-        let changed = damaged_value(*kind, value, item.get(&name));
-        match changed {
-            Some(changed) => drop(item.insert(name, changed)),
-            None => drop(item.remove(&name)),
-        }
-        // The database refused the write, so there is no damage.
-        let _ = table.client.put_item().table_name("registrar").set_item(Some(item.clone())).send().await;
+        let name = names[usize::from(*attribute) % names.len()];
+        *item = item.with(name, damaged_value(*kind, value, item.get(name)));
+        // If the table refuses the write, there is no damage.
+        table.put_item(pk, item).await;
     }
 }
 
-fn damaged_value(kind: u8, value: &[u8], old: Option<&AttributeValue>) -> Option<AttributeValue> {
+fn damaged_value<'a>(kind: u8, value: &'a [u8], old: Option<Value<'_>>) -> Option<Value<'a>> {
     let text = String::from_utf8_lossy(value).into_owned();
     match (kind % 6, old) {
         (0, _) => None,
-        (1, _) => Some(AttributeValue::S(text)),
-        (2, _) => Some(AttributeValue::N(text)),
-        (3, _) => Some(AttributeValue::Bool(value.len().is_multiple_of(2))),
-        (4, Some(AttributeValue::B(bytes))) => {
-            let mut bytes = bytes.clone().into_inner();
+        (1, _) => Some(Value::Text(text.into())),
+        (2, _) => Some(text.parse().map_or(Value::Unknown, Value::Number)),
+        (3, _) => Some(Value::Flag(value.len().is_multiple_of(2))),
+        (4, Some(Value::Binary(bytes))) => {
+            let mut bytes = bytes.into_owned();
             let (place, new) = value.split_at(value.len().min(2));
             let at = place.iter().fold(0, |at, byte| at * 256 + usize::from(*byte)) % bytes.len().max(1);
             bytes.truncate(if new.is_empty() { at } else { bytes.len() });
             bytes.iter_mut().skip(at).zip(new).for_each(|(old, new)| *old ^= new);
-            Some(AttributeValue::B(Blob::new(bytes)))
+            Some(Value::Binary(bytes.into()))
         }
-        _ => Some(AttributeValue::B(Blob::new(value))),
+        _ => Some(Value::Binary(value.into())),
     }
 }
 
@@ -350,16 +340,12 @@ fn files(data: &[u8]) {
 
 /// Every subject with a head, and for every context that has an item one subject in it.
 pub(crate) async fn subjects(table: &InMemory) -> Vec<Subject> {
-    let mut pages = table.client.scan().table_name("registrar").into_paginator().send();
     let mut found = BTreeSet::from([Subject::parse("s")]);
-    while let Some(Ok(page)) = pages.next().await {
-        found.extend(page.items.unwrap_or_default().iter().filter_map(subject_of));
-    }
+    found.extend(table.audit.items().await.keys().filter_map(subject_of));
     found.into_iter().collect()
 }
 
-fn subject_of(item: &HashMap<String, AttributeValue>) -> Option<Subject> {
-    let (pk, sk) = (item.get("pk")?.as_s().ok()?, item.get("sk")?.as_s().ok()?);
+fn subject_of((pk, sk): &(String, String)) -> Option<Subject> {
     let name_of = |text: &str| text.replace("%2F", "/").replace("%23", "#").replace("%25", "%");
     let parts: Vec<String> = pk.split('/').map(name_of).collect();
     let (context, name) = match parts.as_slice() {

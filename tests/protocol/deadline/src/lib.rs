@@ -9,8 +9,9 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use aws_smithy_async::rt::sleep::{SharedAsyncSleep, TokioSleep};
 use aws_smithy_async::time::{SharedTimeSource, TimeSource};
 use registrar_faults::{Answer, Ask, Row, TABLE};
-use registrar_harness::{Fault, InMemory, in_memory_registry, instant_runtime, new_table};
+use registrar_harness::{Fault, InMemory, TestTable, instant_runtime};
 use registrar_http::{HttpOptions, HttpService, service};
+use registrar_store::table::Operation;
 use registrar_store::{Runtime, TimeLimit};
 use tokio::runtime::Builder;
 use tokio::time::Instant;
@@ -19,7 +20,12 @@ use tokio::time::Instant;
 const START: Duration = Duration::from_hours(473_352);
 
 /// What can keep a request from its end: a table that throttles, one that is silent, and a writer that is always faster.
-const FAULTS: [Fault; 3] = [Fault::Throttled, Fault::Silence, Fault::Overtaken];
+const fn faults(table: TestTable) -> [Fault; 3] {
+    match table {
+        TestTable::DynamoDb => [Fault::Throttled, Fault::Silence, Fault::Overtaken],
+        TestTable::Embedded => [Fault::Busy, Fault::Stall, Fault::Overtaken],
+    }
+}
 
 /// The process that answers a request, which decides about the time of the request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -65,12 +71,13 @@ impl AnsweringProcess {
 ///
 /// # Panics
 /// If there is no tokio runtime.
-pub fn answer_by_the_deadline(row: &Row, process: AnsweringProcess) -> Result<(), String> {
-    let calls = in_paused_time(|| calls(row, process));
-    for fault in FAULTS {
+pub fn answer_by_the_deadline(table: TestTable, row: &Row, process: AnsweringProcess) -> Result<(), String> {
+    let calls = in_paused_time(|| calls(table, row, process));
+    for fault in faults(table) {
         for call in first_calls(&calls, fault) {
-            let answered = in_paused_time(|| ask(row, process, fault, call));
-            answered.map_err(|why| format!("{}, {process:?}, {fault:?} from call {call}: {why}", row.name))?;
+            let answered = in_paused_time(|| ask(table, row, process, fault, call));
+            answered
+                .map_err(|why| format!("{}, {table:?}, {process:?}, {fault:?} from call {call}: {why}", row.name))?;
         }
     }
     Ok(())
@@ -78,9 +85,9 @@ pub fn answer_by_the_deadline(row: &Row, process: AnsweringProcess) -> Result<()
 
 /// The calls from which on a fault is tried: the first one and the last one. The root and the settings of a server need no
 /// call. Only a commit can be overtaken.
-fn first_calls(calls: &[String], fault: Fault) -> BTreeSet<usize> {
+fn first_calls(calls: &[Operation], fault: Fault) -> BTreeSet<usize> {
     if fault == Fault::Overtaken {
-        return calls.iter().position(|call| fault.can_hit(call)).map(|commit| commit + 1).into_iter().collect();
+        return calls.iter().position(|call| fault.can_hit(*call)).map(|commit| commit + 1).into_iter().collect();
     }
     [1, calls.len()].into_iter().filter(|&call| call <= calls.len()).collect()
 }
@@ -91,8 +98,8 @@ fn in_paused_time<T, F: Future<Output = T>>(work: impl FnOnce() -> F) -> T {
 }
 
 /// A table after the requests that come before the operation, and a service over it.
-async fn prepared(row: &Row, process: AnsweringProcess) -> (InMemory, HttpService) {
-    let at = in_memory_registry(tokio_runtime(1)).await;
+async fn prepared(table: TestTable, row: &Row, process: AnsweringProcess) -> (InMemory, HttpService) {
+    let at = table.registry(tokio_runtime(1)).await;
     let service = service(at.registry.clone(), process.options());
     for ask in &row.before {
         Answer::to(ask, &service).await;
@@ -102,14 +109,14 @@ async fn prepared(row: &Row, process: AnsweringProcess) -> (InMemory, HttpServic
 }
 
 /// The calls of the operation.
-async fn calls(row: &Row, process: AnsweringProcess) -> Vec<String> {
-    let (at, service) = prepared(row, process).await;
+async fn calls(table: TestTable, row: &Row, process: AnsweringProcess) -> Vec<Operation> {
+    let (at, service) = prepared(table, row, process).await;
     Answer::to(&row.ask, &service).await;
     at.faults.reset()
 }
 
-async fn ask(row: &Row, process: AnsweringProcess, fault: Fault, call: usize) -> Result<(), String> {
-    let (at, service) = prepared(row, process).await;
+async fn ask(table: TestTable, row: &Row, process: AnsweringProcess, fault: Fault, call: usize) -> Result<(), String> {
+    let (at, service) = prepared(table, row, process).await;
     at.faults.from_call(call, fault);
     let began = Instant::now();
     let answer = tokio::time::timeout(Duration::from_mins(5), process.answer(&row.ask, &at, &service)).await;
@@ -130,7 +137,7 @@ async fn ask(row: &Row, process: AnsweringProcess, fault: Fault, call: usize) ->
 /// If there is no tokio runtime.
 pub fn silence_from_the_start(row: &Row) -> Answer {
     in_paused_time(|| async {
-        let (at, service) = prepared(row, SERVER).await;
+        let (at, service) = prepared(TestTable::DynamoDb, row, SERVER).await;
         at.faults.from_call(1, Fault::Silence);
         Answer::to(&row.ask, &service).await
     })
@@ -141,10 +148,10 @@ pub fn silence_from_the_start(row: &Row) -> Answer {
 /// # Panics
 /// If there is no tokio runtime, or no commit.
 pub fn silence_after_a_commit(row: &Row, process: AnsweringProcess) -> (Answer, Duration) {
-    let calls = in_paused_time(|| calls(row, process));
-    let commit = calls.iter().position(|call| call == "TransactWriteItems").unwrap() + 1;
+    let calls = in_paused_time(|| calls(TestTable::DynamoDb, row, process));
+    let commit = calls.iter().position(|call| *call == Operation::Commit).unwrap() + 1;
     in_paused_time(|| async {
-        let (at, service) = prepared(row, process).await;
+        let (at, service) = prepared(TestTable::DynamoDb, row, process).await;
         at.faults.at_call(1, Fault::Silence);
         // The first call is made twice.
         at.faults.from_call(commit + 2, Fault::Silence);
@@ -160,7 +167,7 @@ pub fn silence_after_a_commit(row: &Row, process: AnsweringProcess) -> (Answer, 
 /// If there is no tokio runtime, or if `row` is no read.
 pub fn silence_for_a_restarted_read(row: &Row) -> Duration {
     in_paused_time(|| async {
-        let (at, service) = prepared(row, SERVER).await;
+        let (at, service) = prepared(TestTable::DynamoDb, row, SERVER).await;
         at.faults.from_call(1, Fault::Silence);
         let began = Instant::now();
         let request = row.ask.request().map(|_| String::new());
@@ -178,7 +185,7 @@ pub fn silence_for_a_restarted_read(row: &Row) -> Duration {
 /// If there is no tokio runtime, or if the process starts.
 pub fn start_without_an_answer() -> Duration {
     in_paused_time(|| async {
-        let at = new_table(tokio_runtime(1));
+        let at = TestTable::DynamoDb.not_made(tokio_runtime(1));
         at.faults.from_call(1, Fault::Silence);
         let began = Instant::now();
         at.store.create_table().await.unwrap_err();

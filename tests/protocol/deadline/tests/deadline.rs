@@ -12,6 +12,7 @@ use registrar_deadline::{
     silence_from_the_start, start_without_an_answer,
 };
 use registrar_faults::{Row, rows};
+use registrar_harness::TestTable;
 
 fn row(name: &str) -> Row {
     rows().unwrap().into_iter().find(|row| row.name == name).unwrap()
@@ -30,7 +31,9 @@ fn every_operation_has_an_answer_by_its_deadline() {
             // One second, for few attempts beside a faster writer.
             scope.spawn(move || {
                 for row in part {
-                    answer_by_the_deadline(row, AnsweringProcess::Server(1)).unwrap();
+                    for table in TestTable::ALL {
+                        answer_by_the_deadline(table, row, AnsweringProcess::Server(1)).unwrap();
+                    }
                 }
             });
         }
@@ -40,7 +43,7 @@ fn every_operation_has_an_answer_by_its_deadline() {
 #[test]
 fn a_function_answers_before_it_is_ended() {
     for name in ["register the next version", "delete a subject permanently", "prepare a context for an import"] {
-        answer_by_the_deadline(&row(name), AnsweringProcess::Function).unwrap();
+        answer_by_the_deadline(TestTable::DynamoDb, &row(name), AnsweringProcess::Function).unwrap();
     }
 }
 

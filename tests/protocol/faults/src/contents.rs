@@ -1,13 +1,12 @@
 //! The contents of a table, in a form that is equal in two runs that differ only as they may: the counter may leave
 //! gaps, so ids are renamed; a repeated request may move revisions once more, so only their order counts.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use aws_sdk_dynamodb::types::AttributeValue;
+use registrar_harness::Items;
 use registrar_model::{ContextName, Subject};
-
-type Item = HashMap<String, AttributeValue>;
+use registrar_store::table::{Item, Value};
 
 /// Attributes that hold a revision of their subject.
 const REVISIONS: [&str; 4] = ["tag", "fl", "mk", "bn"];
@@ -17,13 +16,13 @@ const IGNORED: [&str; 3] = ["ts", "rx", "ix"];
 /// All items of a table.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Contents {
-    items: BTreeMap<(String, String), Item>,
+    items: Items,
     /// The meaning of each id of a context.
     names: BTreeMap<(String, u64), String>,
 }
 
 impl Contents {
-    pub(crate) fn of(items: BTreeMap<(String, String), Item>) -> Self {
+    pub(crate) fn of(items: Items) -> Self {
         let mut ids: BTreeMap<(String, String), Vec<u64>> = BTreeMap::new();
         for ((pk, sk), item) in &items {
             if let (Some((context, id)), "#", Some(guid)) = (schema_of(pk), &**sk, item.get("gd")) {
@@ -39,8 +38,8 @@ impl Contents {
         Self { items, names }
     }
 
-    pub(crate) fn items(&self) -> Vec<Item> {
-        self.items.values().cloned().collect()
+    pub(crate) fn items(&self) -> &Items {
+        &self.items
     }
 
     /// Every subject that was ever written to, because heads stay; and one subject in each context, so that the context
@@ -87,7 +86,7 @@ impl Contents {
     fn revisions(&self) -> BTreeMap<&str, BTreeSet<u64>> {
         let mut revisions: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
         for ((pk, _), item) in self.items.iter().filter(|((pk, _), _)| pk.contains("/S/")) {
-            revisions.entry(pk).or_default().extend(REVISIONS.iter().filter_map(|name| number(item.get(*name)?)));
+            revisions.entry(pk).or_default().extend(REVISIONS.iter().filter_map(|name| number(&item.get(name)?)));
         }
         revisions
     }
@@ -113,16 +112,14 @@ impl Contents {
             }
             _ => format!("{partition} {sk}"),
         };
-        let sorted: BTreeMap<_, _> = item.iter().filter(|(name, _)| !IGNORED.contains(&name.as_str())).collect();
-        for (attribute, value) in sorted {
-            let shown = match (attribute.as_str(), number(value)) {
-                ("pk" | "sk", _) => continue,
+        for (attribute, value) in item.attributes().filter(|(name, _)| !IGNORED.contains(name)) {
+            let shown = match (attribute, number(&value)) {
                 ("id", Some(id)) => name(context, id).unwrap_or_else(|| id.to_string()),
                 (tag, Some(value)) if REVISIONS.contains(&tag) => match revisions.get(pk) {
                     Some(all) => format!("{}.", all.range(..value).count()),
                     None => continue,
                 },
-                ("as", _) => format!("{:?}", without_guids(value)),
+                ("as", _) => format!("{:?}", without_guids(&value)),
                 _ => format!("{value:?}"),
             };
             // Writing to a string does not fail.
@@ -139,10 +136,10 @@ fn schema_of(pk: &str) -> Option<(&str, u64)> {
 }
 
 /// Associations as stored, without the end of each: a random guid, and two times near the start of the clock.
-fn without_guids(value: &AttributeValue) -> Vec<u8> {
+fn without_guids(value: &Value<'_>) -> Vec<u8> {
     const GUID: usize = 16;
     const TIME: usize = 6;
-    let mut bytes = value.as_b().map(|bytes| bytes.clone().into_inner()).unwrap_or_default();
+    let mut bytes = if let Value::Binary(bytes) = value { bytes.to_vec() } else { Vec::new() };
     let is_time = |bytes: &[u8]| bytes.ends_with(&[0x92, 0xcc, 0x31]);
     for at in GUID..(bytes.len() + 1).saturating_sub(2 * TIME) {
         let (first, second) = bytes[at..at + 2 * TIME].split_at(TIME);
@@ -153,19 +150,18 @@ fn without_guids(value: &AttributeValue) -> Vec<u8> {
     bytes
 }
 
-fn number(value: &AttributeValue) -> Option<u64> {
-    value.as_n().ok()?.parse().ok()
+fn number(value: &Value<'_>) -> Option<u64> {
+    if let Value::Number(number) = *value { number.try_into().ok() } else { None }
 }
 
 #[cfg(test)]
 mod tests {
-    use aws_sdk_dynamodb::primitives::Blob;
 
     use super::*;
 
     fn item(attributes: &[(&str, u64)], guid: u8) -> Item {
-        let numbers = attributes.iter().map(|(name, value)| ((*name).to_owned(), AttributeValue::N(value.to_string())));
-        numbers.chain([("gd".to_owned(), AttributeValue::B(Blob::new([guid; 16])))]).collect()
+        let numbers = attributes.iter().map(|(name, value)| (*name, Value::Number((*value).into())));
+        Item::new("#", numbers.chain([("gd", Value::Binary(vec![guid; 16].into()))]))
     }
 
     /// A schema with a version that uses it.

@@ -1,6 +1,7 @@
 //! What can happen to a call.
 
-use registrar_harness::{Fault, Point};
+use registrar_harness::{Fault, Point, TestTable};
+use registrar_store::table::Operation;
 
 /// An event at a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -14,19 +15,24 @@ pub enum Hit {
 }
 
 impl Hit {
-    /// Every event, in the order of the matrix.
-    pub fn all() -> Vec<Self> {
-        let errors = [Fault::Throttled, Fault::TimeoutBefore, Fault::TimeoutAfter, Fault::InternalError];
+    /// Every event that can happen to a kind of table, in the order of the matrix.
+    pub fn all(table: TestTable) -> Vec<Self> {
+        let errors = [Fault::Busy, Fault::Throttled, Fault::TimeoutBefore, Fault::TimeoutAfter, Fault::InternalError];
         let outages = errors.into_iter().chain([Fault::Unprocessed, Fault::EmptyPage]);
         // No operation creates a table; `shared/store/tests/start.rs` tests the start.
         let once = Fault::all().filter(|fault| *fault != Fault::NotSeenYet).map(Self::Once);
+        let can_happen =
+            |hit: &Self| matches!(hit, Self::Once(fault) | Self::Outage(fault) if fault.can_happen_to(table));
         let deaths = [Point::Before, Point::After].map(Self::Death);
-        once.chain(outages.map(Self::Outage)).chain(deaths).collect()
+        once.chain(outages.map(Self::Outage)).filter(can_happen).chain(deaths).collect()
     }
 
     /// The head of its column.
     pub const fn name(self) -> &'static str {
         match self {
+            Self::Once(Fault::Failed) => "failed",
+            Self::Once(Fault::Busy) => "busy",
+            Self::Outage(Fault::Busy) => "all-busy",
             Self::Once(Fault::Refused) => "refused",
             Self::Once(Fault::InternalError) => "500",
             Self::Once(Fault::InternalErrorAfter) => "500-done",
@@ -43,7 +49,7 @@ impl Hit {
             Self::Once(Fault::EmptyPage) => "empty-page",
             Self::Once(Fault::NotSeenYet) => "not-seen",
             Self::Once(Fault::Overtaken) => "overtaken",
-            Self::Once(Fault::Silence) => "silent",
+            Self::Once(Fault::Silence | Fault::Stall) => "silent",
             Self::Outage(Fault::InternalError) => "all-500",
             Self::Outage(Fault::Unprocessed) => "all-unprocessed",
             Self::Outage(Fault::EmptyPage) => "all-empty-page",
@@ -53,8 +59,8 @@ impl Hit {
         }
     }
 
-    /// Whether it can happen to a call of this DynamoDB operation.
-    pub fn can_strike(self, call: &str) -> bool {
+    /// Whether it can happen to such a call.
+    pub fn can_strike(self, call: Operation) -> bool {
         match self {
             Self::Once(fault) | Self::Outage(fault) => fault.can_hit(call),
             Self::Death(Point::Before) => true,
@@ -69,6 +75,6 @@ impl Hit {
 
     /// Whether the operation succeeds without the client, because it tries again.
     pub(crate) const fn passes(self) -> bool {
-        matches!(self, Self::Once(fault) if !matches!(fault, Fault::Refused))
+        matches!(self, Self::Once(fault) if !fault.is_final())
     }
 }

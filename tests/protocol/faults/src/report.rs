@@ -2,6 +2,8 @@
 
 use std::fmt::Write;
 
+use registrar_harness::TestTable;
+
 use crate::hit::Hit;
 use crate::parallel;
 use crate::row::Row;
@@ -27,18 +29,18 @@ struct Job<'a> {
 }
 
 /// Hits every call of every row with every event that can happen to it.
-pub fn run(rows: &[Row]) -> Matrix {
-    let normal = parallel::each(rows, Undisturbed::of);
+pub fn run(rows: &[Row], kind: TestTable) -> Matrix {
+    let normal = parallel::each(rows, |row| Undisturbed::of(row, kind));
     let mut matrix = Matrix {
         violations: normal.iter().filter_map(|normal| normal.as_ref().err().cloned()).collect(),
         ..Matrix::default()
     };
-    let hits = Hit::all();
+    let hits = Hit::all(kind);
     let mut jobs = Vec::new();
     for (row, (of, normal)) in rows.iter().zip(&normal).enumerate() {
         let Ok(normal) = normal else { continue };
         for (call, name) in normal.calls.iter().enumerate() {
-            let striking = hits.iter().filter(|hit| hit.can_strike(name));
+            let striking = hits.iter().filter(|hit| hit.can_strike(*name));
             jobs.extend(striking.map(|&hit| Job { row, of, normal, hit, call }));
         }
     }
@@ -48,7 +50,7 @@ pub fn run(rows: &[Row]) -> Matrix {
         if let Err(why) = verdict {
             let call = &job.normal.calls[job.call];
             matrix.violations.push(format!(
-                "{}, {} at call {} ({call}): {why}",
+                "{}, {} at call {} ({call:?}) over {kind:?}: {why}",
                 job.of.name,
                 job.hit.name(),
                 job.call + 1
@@ -79,7 +81,7 @@ fn table(rows: &[Row], normal: &[Result<Undisturbed, String>], hits: &[Hit], wen
             let cell = if all == 0 { "-".to_owned() } else { format!("{all}/{well}") };
             let _ = write!(table, " {cell:>0$}", hit.name().len().max(5));
         }
-        let calls = normal.as_ref().map(|normal| normal.calls.join(" ")).unwrap_or_default();
+        let calls = normal.as_ref().map(|normal| format!("{:?}", normal.calls)).unwrap_or_default();
         let _ = writeln!(table, "  {calls}");
     }
     table

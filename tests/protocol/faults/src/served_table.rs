@@ -2,10 +2,11 @@
 
 use bytes::Bytes;
 use http::Response;
-use registrar_harness::{InMemory, in_memory_registry};
+use registrar_harness::{InMemory, TestTable};
 use registrar_http::{HttpOptions, HttpService, service};
 use registrar_model::Subject;
 use registrar_registry::{Registry, Settings};
+use registrar_store::Store;
 use serde_json::Value;
 
 use crate::contents::Contents;
@@ -54,17 +55,19 @@ impl Answer {
 
 impl ServedTable {
     /// Makes an empty table.
-    pub(crate) async fn empty() -> Self {
+    pub(crate) async fn empty(kind: TestTable) -> Self {
         let time = Time::default();
-        let at = in_memory_registry(time.runtime(1)).await;
+        let at = kind.registry(time.runtime(1)).await;
         let service = service(at.registry.clone(), HttpOptions::default());
         Self { at, time, service }
     }
 
     /// Makes a table with these contents.
-    pub(crate) async fn with(contents: &Contents) -> Self {
-        let table = Self::empty().await;
-        table.at.put_items(contents.items()).await;
+    pub(crate) async fn with(kind: TestTable, contents: &Contents) -> Self {
+        let table = Self::empty(kind).await;
+        for ((pk, _), item) in contents.items() {
+            assert!(table.at.put_item(pk, item).await);
+        }
         table.at.faults.reset();
         table
     }
@@ -77,10 +80,10 @@ impl ServedTable {
         &self.time
     }
 
-    /// The same table after the death of the process, without anything that the process had in memory.
+    /// The same table after the death of the process, with a new registry. The cache of an embedded table stays, as it does
+    /// when only a request dies.
     pub(crate) fn reborn(self) -> Self {
-        let faults = self.at.faults.http_client();
-        let store = self.at.store_through(self.time.runtime(2), |_| faults);
+        let store = Store::new(self.at.faults.table(), self.time.runtime(2));
         let service = service(Registry::new(store, Settings::default()), HttpOptions::default());
         Self { service, ..self }
     }

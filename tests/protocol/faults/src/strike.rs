@@ -1,6 +1,8 @@
 //! One fault at one call of one operation, and the rules that must hold afterwards.
 
-use registrar_harness::Point;
+use registrar_harness::{Point, TestTable};
+use registrar_store::table::Operation;
+
 use tokio::runtime::{Builder, Runtime};
 
 use crate::contents::Contents;
@@ -14,8 +16,9 @@ pub const TABLE: &str = "\"error_code\":5000";
 
 /// The run of an operation without faults.
 pub(crate) struct Undisturbed {
-    /// The DynamoDB operations that it calls, in order.
-    pub(crate) calls: Vec<String>,
+    /// Its calls of the table, in order.
+    pub(crate) calls: Vec<Operation>,
+    kind: TestTable,
     before: Contents,
     after: Contents,
     settled: Contents,
@@ -32,9 +35,9 @@ enum First {
 }
 
 impl Undisturbed {
-    pub(crate) fn of(row: &Row) -> Result<Self, String> {
+    pub(crate) fn of(row: &Row, kind: TestTable) -> Result<Self, String> {
         process().block_on(Box::pin(async {
-            let table = ServedTable::empty().await;
+            let table = ServedTable::empty(kind).await;
             for ask in &row.before {
                 let answer = table.ask(ask).await;
                 if answer.status >= 300 {
@@ -52,7 +55,7 @@ impl Undisturbed {
             settle(row, &table).await;
             table.audit().await.map_err(|why| format!("{}: {why}", row.name))?;
             let settled = table.contents().await;
-            Ok(Self { calls, before, after, settled, answer })
+            Ok(Self { calls, kind, before, after, settled, answer })
         }))
     }
 
@@ -79,7 +82,7 @@ async fn settle(row: &Row, table: &ServedTable) {
 pub(crate) fn strike(row: &Row, normal: &Undisturbed, hit: Hit, n: usize) -> Result<(), String> {
     let first_process = process();
     let (table, first) = first_process.block_on(Box::pin(async {
-        let table = ServedTable::with(&normal.before).await;
+        let table = ServedTable::with(normal.kind, &normal.before).await;
         let first = ask(row, &table, hit, n).await;
         (table, first)
     }));

@@ -5,6 +5,7 @@
 use std::process::ExitCode;
 
 use registrar_faults::{gaps, print, rows, run};
+use registrar_harness::TestTable;
 
 fn main() -> ExitCode {
     let mut rows = match rows() {
@@ -17,13 +18,17 @@ fn main() -> ExitCode {
     let only = std::env::var("REGISTRAR_FAULTS").ok();
     let mut violations = if only.is_none() { gaps(&rows) } else { Vec::new() };
     rows.retain(|row| only.as_ref().is_none_or(|texts| texts.split(',').any(|text| row.name.contains(text))));
-    let matrix = run(&rows);
-    print(&matrix.table);
-    violations.extend(matrix.violations);
+    let mut is_tried = true;
+    for kind in TestTable::ALL {
+        let matrix = run(&rows, kind);
+        print(&matrix.table);
+        let (faults, operations, wrong) = (matrix.faults, rows.len(), matrix.violations.len());
+        print(&format!("proof: {kind:?}: {faults} faults injected over {operations} operations, {wrong} violations"));
+        is_tried &= faults > 0;
+        violations.extend(matrix.violations);
+    }
     for violation in &violations {
         print(violation);
     }
-    let (faults, operations, wrong) = (matrix.faults, rows.len(), violations.len());
-    print(&format!("proof: {faults} faults injected over {operations} operations, {wrong} violations"));
-    if violations.is_empty() && faults > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if violations.is_empty() && is_tried { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

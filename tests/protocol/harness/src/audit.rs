@@ -9,21 +9,19 @@ pub use ids::comes_of_imports;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use aws_sdk_dynamodb::Client;
-use aws_sdk_dynamodb::types::AttributeValue;
 use registrar_model::{ContextName, Sha256Hash, Subject, Version};
 use registrar_store::{COPIES, Head, Key, ListedState, Scope, Store, StoreError, VersionRow};
+
+use crate::database::{Database, Items};
 
 /// Reads a table while no operation runs.
 #[derive(Clone, Debug)]
 pub struct Audit {
     store: Store,
-    client: Client,
-    table: &'static str,
+    database: Database,
 }
 
 type Address = (String, String);
-type Item = std::collections::HashMap<String, AttributeValue>;
 
 /// One subject's items.
 struct SubjectItems {
@@ -56,8 +54,8 @@ fn address(key: &Key) -> Address {
 }
 
 impl Audit {
-    pub(crate) const fn new(store: Store, client: Client, table: &'static str) -> Self {
-        Self { store, client, table }
+    pub(crate) const fn new(store: Store, database: Database) -> Self {
+        Self { store, database }
     }
 
     /// A store on the same table, neither counted nor failing.
@@ -171,20 +169,8 @@ impl Audit {
     }
 
     /// Every item, by its keys.
-    ///
-    /// # Panics
-    /// If the table cannot be read.
-    pub async fn items(&self) -> BTreeMap<Address, Item> {
-        let mut found = BTreeMap::new();
-        let mut pages = self.client.scan().table_name(self.table).consistent_read(true).into_paginator().send();
-        while let Some(page) = pages.next().await {
-            let items = match page {
-                Ok(page) => page.items.unwrap_or_default(),
-                Err(error) => panic!("{error:?}"),
-            };
-            found.extend(items.into_iter().map(|item| ((text(&item, "pk"), text(&item, "sk")), item)));
-        }
-        found
+    pub async fn items(&self) -> Items {
+        self.database.items().await
     }
 }
 
@@ -192,21 +178,10 @@ fn is_namespace((pk, sk): &Address) -> bool {
     sk.strip_prefix('=').is_some_and(|name| address(&Key::Namespace(name.to_owned())).0 == *pk)
 }
 
-fn text(item: &Item, name: &str) -> String {
-    item.get(name).and_then(|value| value.as_s().ok()).cloned().unwrap_or_default()
-}
-
 /// All copies of a scope's settings exist and are equal, or no copy exists.
-fn check_copies(scope: &Scope, found: &BTreeMap<Address, Item>, report: &mut Report) -> Vec<Address> {
+fn check_copies(scope: &Scope, found: &Items, report: &mut Report) -> Vec<Address> {
     let copies: Vec<Address> = (0..COPIES).map(|copy| address(&Key::Settings(scope.clone(), copy))).collect();
-    let contents: Vec<Option<Item>> = copies
-        .iter()
-        .map(|key| {
-            let mut item = found.get(key)?.clone();
-            item.remove("pk");
-            Some(item)
-        })
-        .collect();
+    let contents: Vec<_> = copies.iter().map(|key| found.get(key)).collect();
     report.require(contents.windows(2).all(|pair| pair[0] == pair[1]), || format!("copies of {scope:?} differ"));
     copies
 }

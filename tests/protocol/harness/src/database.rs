@@ -1,79 +1,91 @@
-//! Where the tables of tests are: in the process, or at an endpoint that the environment names.
+//! What is behind the table of a test: the embedded table, or DynamoDB in the process or at an endpoint.
 
-use std::env;
-use std::process;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::{env, process};
 
+use aws_sdk_dynamodb::config::{Credentials, SharedCredentialsProvider};
 use aws_smithy_http_client::Builder;
 use aws_smithy_http_client::tls::Provider;
 use aws_smithy_http_client::tls::rustls_provider::CryptoMode;
-use aws_smithy_runtime_api::client::http::SharedHttpClient;
-use registrar_embedded::Embedded;
+use registrar_dynamodb::{Connection, DynamoDb, from_sdk};
+use registrar_embedded::{CacheRule, Cached, ItemCache, Memory};
+use registrar_store::Runtime;
+use registrar_store::table::{Item, Table};
+
+use crate::{TestTable, faults, meter, stand_in};
 
 /// Endpoints of another DynamoDB, separated by commas; tables use them in turn.
 const VARIABLE: &str = "REGISTRAR_TEST_ENDPOINTS";
-/// No name server resolves this; calls never leave the process.
-const EMBEDDED_ENDPOINT: &str = "http://embedded.invalid";
+const TABLE: &str = "registrar";
+
+/// The size of the cache in front of an embedded table.
+const CACHE_BYTES: usize = 4 << 20;
+
+/// Items by partition key and sort key.
+pub type Items = BTreeMap<(String, String), Item>;
 
 /// A database with one user.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) enum Database {
-    Embedded(Embedded),
-    /// The server takes any region's name, and each region is a database of its own.
-    Elsewhere {
-        endpoint: String,
-        region: String,
-        http_client: SharedHttpClient,
-    },
+    Embedded(Arc<Memory>, Arc<ItemCache>),
+    DynamoDb(Arc<DynamoDb>),
 }
 
-/// Whether tables are at an endpoint.
+/// Whether DynamoDB is at an endpoint.
 pub(crate) fn is_elsewhere() -> bool {
     env::var_os(VARIABLE).is_some()
 }
 
 impl Database {
-    /// Makes a new database.
-    ///
-    /// # Panics
-    /// If the embedded database cannot be used.
-    pub(crate) fn new() -> Self {
-        if let Ok(endpoints) = env::var(VARIABLE) {
-            return Self::elsewhere(&endpoints);
-        }
-        match Embedded::in_memory() {
-            Ok(embedded) => Self::Embedded(embedded),
-            Err(error) => panic!("{error}"),
+    pub(crate) fn new(kind: TestTable, runtime: &Runtime, dropped: Option<CacheRule>) -> Self {
+        match kind {
+            TestTable::Embedded => {
+                Self::Embedded(Arc::new(Memory::new().unwrap()), Arc::new(ItemCache::new(CACHE_BYTES).without(dropped)))
+            }
+            TestTable::DynamoDb => Self::DynamoDb(Arc::new(DynamoDb::connect(connection(), runtime))),
         }
     }
 
-    fn elsewhere(endpoints: &str) -> Self {
-        static MADE: AtomicUsize = AtomicUsize::new(0);
-        let number = MADE.fetch_add(1, Ordering::Relaxed);
-        let endpoints: Vec<&str> = endpoints.split(',').collect();
-        let http_client = Builder::new().tls_provider(Provider::Rustls(CryptoMode::Ring)).build_https();
-        let endpoint = endpoints[number % endpoints.len()].to_owned();
-        Self::Elsewhere { endpoint, region: format!("test-{}-{number}", process::id()), http_client }
-    }
-
-    pub(crate) fn endpoint(&self) -> &str {
-        match self {
-            Self::Embedded(_) => EMBEDDED_ENDPOINT,
-            Self::Elsewhere { endpoint, .. } => endpoint,
+    /// The table as a process has it. `below_cache` wraps an embedded table behind its cache.
+    pub(crate) fn table(&self, below_cache: impl FnOnce(Arc<dyn Table>) -> Arc<dyn Table>) -> Arc<dyn Table> {
+        match self.clone() {
+            Self::Embedded(table, cache) => Arc::new(Cached { table: below_cache(table), cache }),
+            Self::DynamoDb(table) => table,
         }
     }
 
-    pub(crate) fn region(&self) -> &str {
-        match self {
-            Self::Embedded(_) => "us-east-1",
-            Self::Elsewhere { region, .. } => region,
-        }
+    /// Every item, past any cache.
+    pub(crate) async fn items(&self) -> Items {
+        let items = match self {
+            Self::Embedded(table, _) => table.items().unwrap(),
+            Self::DynamoDb(table) => {
+                let scan = table.client().scan().table_name(TABLE).consistent_read(true).into_paginator().items();
+                scan.send().try_collect().await.unwrap().iter().map(|item| from_sdk(item).unwrap()).collect()
+            }
+        };
+        items.into_iter().map(|(address, item)| ((address.pk, address.sk), item)).collect()
     }
+}
 
-    pub(crate) fn http_client(&self) -> SharedHttpClient {
-        match self {
-            Self::Embedded(embedded) => embedded.http_client(),
-            Self::Elsewhere { http_client, .. } => http_client.clone(),
-        }
+/// A server at an endpoint takes any region's name, and each region is a database of its own.
+fn connection() -> Connection {
+    static MADE: AtomicUsize = AtomicUsize::new(0);
+    let number = MADE.fetch_add(1, Ordering::Relaxed);
+    let (endpoint, http_client) = match env::var(VARIABLE) {
+        Ok(endpoints) => (
+            endpoints.split(',').cycle().nth(number).map(str::to_owned),
+            Builder::new().tls_provider(Provider::Rustls(CryptoMode::Ring)).build_https(),
+        ),
+        // No name server resolves this; calls never leave the process.
+        Err(_) => (Some("http://stand-in.invalid".to_owned()), stand_in()),
+    };
+    Connection {
+        table: TABLE.to_owned(),
+        endpoint,
+        region: Some(format!("test-{}-{number}", process::id())),
+        credentials: Some(SharedCredentialsProvider::new(Credentials::new("test", "test", None, None, "test"))),
+        http_client: Some(meter::counting_units(faults::failing(http_client))),
     }
 }

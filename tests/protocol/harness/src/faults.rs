@@ -2,25 +2,27 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use aws_smithy_runtime_api::client::http::{
-    HttpClient, HttpConnector, HttpConnectorFuture, HttpConnectorSettings, SharedHttpClient, SharedHttpConnector,
+use registrar_store::StoreError;
+use registrar_store::table::{
+    self, Address, Call, Consistency, Found, Item, Operation, Outcome, Page, Range, Table, Transaction, Write,
 };
-use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
-use aws_smithy_runtime_api::client::result::ConnectorError;
-use aws_smithy_runtime_api::client::runtime_components::RuntimeComponents;
-use aws_smithy_runtime_api::http::StatusCode;
-use aws_smithy_types::body::SdkBody;
-use serde_json::{Value, json};
 use strum::VariantArray;
 use tokio::sync::oneshot;
 
+mod connector;
 mod parts;
 
-use crate::request;
+pub(crate) use connector::failing;
 
-/// One way for a call to fail.
+use crate::TestTable;
+
+/// One way for a call to fail. Those that [`Fault::can_happen_to`] every table are injected at its interface.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
 pub enum Fault {
+    /// The storage fails for good, without effect.
+    Failed,
+    /// The table is busy, without effect.
+    Busy,
     /// Refused permanently (400 `AccessDeniedException`), without effect.
     Refused,
     /// A server error (500), without effect.
@@ -38,8 +40,7 @@ pub enum Fault {
     TimeoutBefore,
     /// No answer, with effect.
     TimeoutAfter,
-    /// A batch is answered (200) without the second half of its keys, which are left unprocessed for load. A batch of
-    /// one key is answered whole.
+    /// A batch is answered (200) without the second half of its keys, which are left unprocessed for load.
     HalfUnprocessed,
     /// All keys of a batch are left unprocessed.
     Unprocessed,
@@ -51,26 +52,39 @@ pub enum Fault {
     NotSeenYet,
     /// Another writer is faster: a condition of the transaction does not hold. Other calls are answered.
     Overtaken,
-    /// Never answered, and nothing happened. It ends only where time passes.
+    /// The network never answers, and nothing happened. It ends only where time passes, with the SDK's time-out.
     Silence,
+    /// The table never answers, and nothing happened.
+    Stall,
 }
 
 impl Fault {
-    /// Every fault but [`Fault::Overtaken`] and [`Fault::Silence`], which only the deadline ends.
+    /// Every fault but those that only the deadline ends.
     pub fn all() -> impl Iterator<Item = Self> {
-        Self::VARIANTS.iter().copied().filter(|fault| !matches!(fault, Self::Overtaken | Self::Silence))
+        Self::VARIANTS.iter().copied().filter(|fault| !matches!(fault, Self::Overtaken | Self::Silence | Self::Stall))
     }
 
-    /// Whether DynamoDB can answer `operation` in this way.
-    pub fn can_hit(self, operation: &str) -> bool {
+    /// Whether this kind of table can fail in this way.
+    pub fn can_happen_to(self, table: TestTable) -> bool {
+        table == TestTable::DynamoDb
+            || matches!(self, Self::Failed | Self::Busy | Self::ShortPage | Self::Overtaken | Self::Stall)
+    }
+
+    /// Whether such a call can fail in this way.
+    pub fn can_hit(self, operation: Operation) -> bool {
         match self {
-            Self::CancelledForLoad | Self::Overtaken => operation == "TransactWriteItems",
-            Self::Conflict | Self::InternalErrorAfter | Self::TimeoutAfter => !request::is_read(operation),
-            Self::HalfUnprocessed | Self::Unprocessed => operation == "BatchGetItem",
-            Self::ShortPage | Self::EmptyPage => operation == "Query",
-            Self::NotSeenYet => operation == "DescribeTable",
-            Self::Refused | Self::InternalError | Self::Throttled | Self::TimeoutBefore | Self::Silence => true,
+            Self::CancelledForLoad | Self::Overtaken => operation == Operation::Commit,
+            Self::Conflict | Self::InternalErrorAfter | Self::TimeoutAfter => !operation.is_read(),
+            Self::HalfUnprocessed | Self::Unprocessed => operation == Operation::Batch,
+            Self::ShortPage | Self::EmptyPage => operation == Operation::Range,
+            Self::NotSeenYet => operation == Operation::Ready,
+            _ => true,
         }
+    }
+
+    /// Whether the store makes no other attempt after it.
+    pub const fn is_final(self) -> bool {
+        matches!(self, Self::Failed | Self::Refused)
     }
 
     /// Whether the call takes effect.
@@ -81,26 +95,6 @@ impl Fault {
     /// Whether the fault is a partial answer and not an error.
     pub const fn is_partial(self) -> bool {
         matches!(self, Self::HalfUnprocessed | Self::Unprocessed | Self::ShortPage | Self::EmptyPage)
-    }
-
-    fn answer(self, operation: &str, body: &[u8]) -> Result<HttpResponse, ConnectorError> {
-        match self {
-            Self::InternalError | Self::InternalErrorAfter => refusal(500, "InternalServerError"),
-            Self::Refused => refusal(400, "AccessDeniedException"),
-            Self::NotSeenYet => refusal(400, "ResourceNotFoundException"),
-            Self::Throttled => refusal(400, "ThrottlingException"),
-            Self::CancelledForLoad => cancellation("ThrottlingError", body),
-            Self::Overtaken => cancellation("ConditionalCheckFailed", body),
-            Self::Conflict if operation == "TransactWriteItems" => cancellation("TransactionConflict", body),
-            Self::Conflict => refusal(400, "TransactionConflictException"),
-            Self::TimeoutBefore | Self::TimeoutAfter | Self::Silence => {
-                Err(ConnectorError::timeout("injected time-out".into()))
-            }
-            Self::Unprocessed => parts::all_unprocessed(body),
-            Self::EmptyPage => parts::empty_page(body),
-            // Whether the fault changes an answer of the database.
-            Self::HalfUnprocessed | Self::ShortPage => Err(ConnectorError::user("nothing to leave out".into())),
-        }
     }
 }
 
@@ -134,22 +128,22 @@ impl Stop {
     }
 }
 
-/// An HTTP client that fails as scripted, and otherwise passes calls on.
+/// A table that fails as scripted, and otherwise passes calls on.
 #[derive(Clone, Debug)]
 pub struct Faults {
-    inner: SharedHttpClient,
+    inner: Arc<dyn Table>,
     script: Script,
 }
 
 impl Faults {
     /// Wraps `inner`; no call fails until a script says so.
-    pub fn around(inner: SharedHttpClient) -> Self {
+    pub fn around(inner: Arc<dyn Table>) -> Self {
         Self { inner, script: Script::default() }
     }
 
-    /// The HTTP client to give to an SDK client.
-    pub fn http_client(&self) -> SharedHttpClient {
-        SharedHttpClient::new(self.clone())
+    /// The table to give to a store.
+    pub fn table(&self) -> Arc<dyn Table> {
+        Arc::new(self.clone())
     }
 
     /// The `n`th call from now fails; 1 is the next call. Calls are counted as they begin.
@@ -163,8 +157,8 @@ impl Faults {
     }
 
     /// The next call of `operation` fails.
-    pub fn at_next(&self, operation: &str, fault: Fault) {
-        self.script.lock().plan(Trigger::Operation(operation.to_owned(), 1), Effect::Fail(fault));
+    pub fn at_next(&self, operation: Operation, fault: Fault) {
+        self.script.lock().plan(Trigger::Operation(operation, 1), Effect::Fail(fault));
     }
 
     /// The `n`th call from now stops.
@@ -175,8 +169,8 @@ impl Faults {
 
     /// The `n`th call of `operation` from now stops; 1 is the next.
     #[must_use]
-    pub fn stop_at_nth(&self, operation: &str, n: usize, point: Point) -> Stop {
-        self.stop(Trigger::Operation(operation.to_owned(), n), point)
+    pub fn stop_at_nth(&self, operation: Operation, n: usize, point: Point) -> Stop {
+        self.stop(Trigger::Operation(operation, n), point)
     }
 
     /// How many parts of the script have not happened.
@@ -185,7 +179,7 @@ impl Faults {
     }
 
     /// Clears the script, and returns the operations called since the last time, in the order in which they began.
-    pub fn reset(&self) -> Vec<String> {
+    pub fn reset(&self) -> Vec<Operation> {
         std::mem::take(&mut *self.script.lock()).called
     }
 
@@ -197,53 +191,62 @@ impl Faults {
     }
 }
 
-impl HttpClient for Faults {
-    fn http_connector(&self, settings: &HttpConnectorSettings, components: &RuntimeComponents) -> SharedHttpConnector {
-        let inner = self.inner.http_connector(settings, components);
-        SharedHttpConnector::new(FaultyConnector { inner, script: self.script.clone() })
+impl Table for Faults {
+    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+        Box::pin(with(self.script.next(Operation::reading(addresses)), self.inner.read(addresses, consistency)))
+    }
+
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+        match self.script.next(Operation::Range) {
+            Some(Effect::Fail(Fault::ShortPage)) => {
+                Box::pin(async move { self.inner.range(&Range { limit: Some(1), ..range.clone() }, consistency).await })
+            }
+            effect => Box::pin(with(effect, self.inner.range(range, consistency))),
+        }
+    }
+
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+        match self.script.next(Operation::Commit) {
+            Some(Effect::Fail(Fault::Overtaken)) => Box::pin(async { Ok(Outcome::Overtaken) }),
+            effect => Box::pin(with(effect, self.inner.commit(transaction))),
+        }
+    }
+
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+        Box::pin(with(self.script.next(Operation::Update), self.inner.update(write)))
+    }
+
+    fn create(&self) -> Call<'_, ()> {
+        Box::pin(with(self.script.next(Operation::Create), self.inner.create()))
+    }
+
+    fn ready(&self) -> Call<'_, ()> {
+        Box::pin(with(self.script.next(Operation::Ready), self.inner.ready()))
     }
 }
 
-#[derive(Clone, Debug)]
-struct FaultyConnector {
-    inner: SharedHttpConnector,
-    script: Script,
-}
-
-impl HttpConnector for FaultyConnector {
-    fn call(&self, request: HttpRequest) -> HttpConnectorFuture {
-        let operation = request::operation(&request);
-        let effect = self.script.lock().next(&operation);
-        let request = parts::from_the_start(request);
-        match effect {
-            None => self.inner.call(request),
-            Some(Effect::Fail(Fault::Silence)) => HttpConnectorFuture::new(std::future::pending()),
-            Some(Effect::Fail(Fault::ShortPage)) => self.inner.call(parts::of_one_item(request)),
-            Some(Effect::Fail(Fault::HalfUnprocessed)) => {
-                let (request, left) = parts::without_half(request);
-                let answer = self.inner.call(request);
-                HttpConnectorFuture::new(async move { Ok(parts::with_unprocessed(answer.await?, left)) })
-            }
-            Some(Effect::Fail(fault)) if fault.takes_effect() => {
-                let inner = self.inner.clone();
-                HttpConnectorFuture::new(async move {
-                    inner.call(request).await?;
-                    fault.answer(&operation, b"")
-                })
-            }
-            Some(Effect::Fail(fault)) => HttpConnectorFuture::ready(fault.answer(&operation, request::body(&request))),
-            Some(Effect::Stop { point, reached, released }) => {
-                let inner = self.inner.clone();
-                HttpConnectorFuture::new(async move {
-                    if point == Point::Before {
-                        wait(reached, released).await;
-                        return inner.call(request).await;
-                    }
-                    let answer = inner.call(request).await;
-                    wait(reached, released).await;
-                    answer
-                })
-            }
+async fn with<T>(effect: Option<Effect>, call: Call<'_, T>) -> Result<T, table::Fault> {
+    match effect {
+        None => call.await,
+        Some(Effect::Fail(Fault::Failed)) => Err(StoreError::Disk("injected".to_owned()).into()),
+        Some(Effect::Fail(Fault::Busy)) => Err(table::Fault::Busy("injected".to_owned())),
+        Some(Effect::Fail(Fault::Stall)) => std::future::pending().await,
+        Some(Effect::Fail(fault)) => {
+            let made = async {
+                let answer = call.await;
+                assert_eq!(connector::FAULT.with(std::cell::Cell::get), None, "this table has no such fault");
+                answer
+            };
+            connector::FAULT.scope(Some(fault).into(), made).await
+        }
+        Some(Effect::Stop { point: Point::Before, reached, released }) => {
+            wait(reached, released).await;
+            call.await
+        }
+        Some(Effect::Stop { point: Point::After, reached, released }) => {
+            let answer = call.await;
+            wait(reached, released).await;
+            answer
         }
     }
 }
@@ -259,6 +262,10 @@ async fn wait(reached: oneshot::Sender<()>, released: oneshot::Receiver<()>) {
 struct Script(Arc<Mutex<Lines>>);
 
 impl Script {
+    fn next(&self, operation: Operation) -> Option<Effect> {
+        self.lock().next(operation)
+    }
+
     fn lock(&self) -> MutexGuard<'_, Lines> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -266,17 +273,17 @@ impl Script {
 
 #[derive(Debug, Default)]
 struct Lines {
-    called: Vec<String>,
+    called: Vec<Operation>,
     planned: Vec<(Trigger, Effect)>,
 }
 
 /// Calls are counted from the last [`Faults::reset`].
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Trigger {
     Call(usize),
     Since(usize),
     /// The `n`th call of this operation from now.
-    Operation(String, usize),
+    Operation(Operation, usize),
 }
 
 #[derive(Debug)]
@@ -287,19 +294,19 @@ enum Effect {
 
 impl Effect {
     /// Not every call can have a partial answer, or be overtaken.
-    fn passes_by(&self, operation: &str) -> bool {
+    fn passes_by(&self, operation: Operation) -> bool {
         let is_of_some = |fault: &Fault| fault.is_partial() || *fault == Fault::Overtaken;
         matches!(self, Self::Fail(fault) if is_of_some(fault) && !fault.can_hit(operation))
     }
 }
 
 impl Trigger {
-    fn strikes(&mut self, number: usize, operation: &str) -> bool {
+    fn strikes(&mut self, number: usize, operation: Operation) -> bool {
         match self {
             Self::Call(n) => *n == number,
             Self::Since(n) => *n <= number,
             Self::Operation(name, n) => {
-                *n -= usize::from(name == operation);
+                *n -= usize::from(*name == operation);
                 *n == 0
             }
         }
@@ -316,8 +323,8 @@ impl Lines {
         self.planned.push((trigger, effect));
     }
 
-    fn next(&mut self, operation: &str) -> Option<Effect> {
-        self.called.push(operation.to_owned());
+    fn next(&mut self, operation: Operation) -> Option<Effect> {
+        self.called.push(operation);
         let number = self.called.len();
         let hit = self
             .planned
@@ -328,28 +335,4 @@ impl Lines {
         }
         Some(self.planned.remove(hit).1)
     }
-}
-
-fn refusal(status: u16, kind: &str) -> Result<HttpResponse, ConnectorError> {
-    respond(status, &json!({ "__type": format!("com.amazonaws.dynamodb.v20120810#{kind}"), "message": "injected" }))
-}
-
-/// A cancellation with a reason for each action; the first action is the cause.
-fn cancellation(code: &str, body: &[u8]) -> Result<HttpResponse, ConnectorError> {
-    let request: Value = serde_json::from_slice(body).unwrap_or_default();
-    let actions = request["TransactItems"].as_array().map_or(1, Vec::len);
-    let reasons: Vec<Value> = (0..actions)
-        .map(|i| if i == 0 { json!({ "Code": code, "Message": "injected" }) } else { json!({ "Code": "None" }) })
-        .collect();
-    let cancelled = json!({
-        "__type": "com.amazonaws.dynamodb.v20120810#TransactionCanceledException",
-        "Message": "injected",
-        "CancellationReasons": reasons,
-    });
-    respond(400, &cancelled)
-}
-
-fn respond(status: u16, body: &Value) -> Result<HttpResponse, ConnectorError> {
-    let status = StatusCode::try_from(status).map_err(|e| ConnectorError::other(e.into(), None))?;
-    Ok(HttpResponse::new(status, SdkBody::from(body.to_string())))
 }

@@ -1,25 +1,17 @@
 //! A whole registry over a table of its own, with a meter and faults below it.
 
-use std::collections::HashMap;
+use std::convert::identity;
+use std::sync::Arc;
 
-use aws_sdk_dynamodb::Client;
-use aws_sdk_dynamodb::config::retry::RetryConfig;
-use aws_sdk_dynamodb::config::{BehaviorVersion, Credentials, Region, SharedCredentialsProvider};
-use aws_sdk_dynamodb::types::{AttributeValue, PutRequest, WriteRequest};
-use aws_smithy_runtime_api::client::http::SharedHttpClient;
 use registrar_model::Subject;
 use registrar_registry::{Registry, Settings};
-use registrar_store::{Connection, Key, Runtime, Store};
+use registrar_store::table::{Address, Change, Item, Table, Value, Write};
+use registrar_store::{Key, Runtime, Store};
 
 use crate::database::Database;
-use crate::{Audit, Faults, Meter};
+use crate::{Audit, Faults, Meter, TestTable};
 
-const TABLE: &str = "registrar";
-/// The most items of one `BatchWriteItem`.
-const BATCH: usize = 25;
-
-/// A registry over a database with one user: an embedded one, or a table elsewhere if the environment names one
-/// (`docs/SECOND-OPINION.md`). Calls go through the meter, then the faults.
+/// A registry over a table with one user. Calls go through the meter, then the faults.
 #[derive(Clone)]
 pub struct InMemory {
     /// The registry.
@@ -30,125 +22,84 @@ pub struct InMemory {
     pub faults: Faults,
     /// Audits the table; its calls are neither counted nor failing.
     pub audit: Audit,
-    /// A plain client of the table, neither counted nor failing.
-    pub client: Client,
     /// The store of the registry, which is metered and fails as the registry does.
     pub store: Store,
     database: Database,
 }
 
-/// An empty registry with the default settings. Its table exists, and the meter is at zero.
-///
-/// # Panics
-/// If the database cannot be used.
-pub async fn in_memory_registry(runtime: Runtime) -> InMemory {
-    let at = new_table(runtime);
-    for made in [at.store.create_table().await, at.store.check_layout(true).await] {
-        if let Err(error) = made {
-            panic!("{error}");
+impl InMemory {
+    pub(crate) fn over(database: Database, runtime: Runtime) -> Self {
+        let (faults, meter) = (Faults::around(database.table(identity)), Meter::default());
+        let store = Store::new(meter.around(faults.table()), runtime.clone());
+        let audit = Audit::new(Store::new(database.table(identity), runtime), database.clone());
+        Self { registry: Registry::new(store.clone(), Settings::default()), meter, faults, audit, store, database }
+    }
+
+    /// After the first start: the table exists, and the meter is at zero.
+    pub(crate) async fn started(self) -> Self {
+        self.store.create_table().await.unwrap();
+        self.store.check_layout(true).await.unwrap();
+        self.meter.take();
+        self.faults.reset();
+        self
+    }
+
+    /// The kind of its table.
+    pub const fn kind(&self) -> TestTable {
+        match self.database {
+            Database::Embedded(..) => TestTable::Embedded,
+            Database::DynamoDb(_) => TestTable::DynamoDb,
         }
     }
-    at.meter.take();
-    at.faults.reset();
-    at
-}
 
-/// The same before the first start: the table does not exist.
-///
-/// # Panics
-/// If the database cannot be used.
-pub fn new_table(runtime: Runtime) -> InMemory {
-    let database = Database::new();
-    let faults = Faults::around(database.http_client());
-    let meter = Meter::around(faults.http_client());
-    let store = connect(&database, meter.http_client(), runtime.clone());
-    let client = client(&database, database.http_client(), &runtime);
-    let audit = Audit::new(connect(&database, database.http_client(), runtime), client.clone(), TABLE);
-    let registry = Registry::new(store.clone(), Settings::default());
-    InMemory { registry, meter, faults, audit, client, store, database }
-}
-
-impl InMemory {
     /// A second process with settings of its own over the same table.
     pub fn registry_with(&self, settings: Settings) -> Registry {
         Registry::new(self.store.clone(), settings)
     }
 
-    /// A store of another process over the same table. Its calls go through what `wrap` puts around the database, and
-    /// are not counted.
-    pub fn store_through(&self, runtime: Runtime, wrap: impl FnOnce(SharedHttpClient) -> SharedHttpClient) -> Store {
-        connect(&self.database, wrap(self.database.http_client()), runtime)
+    /// The table, neither counted nor failing.
+    pub fn table(&self) -> Arc<dyn Table> {
+        self.database.table(identity)
     }
 
-    /// A plain client of the database, through `http_client`.
-    pub fn client_through(&self, http_client: SharedHttpClient) -> Client {
-        client(&self.database, http_client, self.store.runtime())
-    }
-
-    /// The HTTP client of the database, neither counted nor failing.
-    pub fn http_client(&self) -> SharedHttpClient {
-        self.database.http_client()
+    /// The same, with what `wrap` puts between an embedded table and its cache.
+    pub fn table_with(&self, wrap: impl FnOnce(Arc<dyn Table>) -> Arc<dyn Table>) -> Arc<dyn Table> {
+        self.database.table(wrap)
     }
 
     /// Writes subjects into the directory alone, so that a long list is quickly made.
-    ///
-    /// # Panics
-    /// If the table cannot be written.
     pub async fn list_subjects(&self, subjects: &[Subject]) {
-        self.put_items(subjects.iter().map(directory_entry)).await;
-    }
-
-    /// Puts items into the table, neither counted nor failing.
-    ///
-    /// # Panics
-    /// If the table cannot be written.
-    pub async fn put_items(&self, items: impl IntoIterator<Item = HashMap<String, AttributeValue>>) {
-        let puts: Vec<WriteRequest> = items.into_iter().map(put).collect();
-        for some in puts.chunks(BATCH) {
-            let sent = self.client.batch_write_item().request_items(TABLE, some.to_vec()).send().await;
-            assert!(sent.is_ok_and(|answer| answer.unprocessed_items.is_none_or(|left| left.is_empty())));
+        for key in subjects.iter().cloned().map(Key::Directory) {
+            assert!(self.put_item(&key.pk(), &Item::new(&key.sk(), [("st", Value::Text("L".into()))])).await);
         }
     }
-}
 
-/// A subject with a live version, as the store lists it.
-fn directory_entry(subject: &Subject) -> HashMap<String, AttributeValue> {
-    let key = Key::Directory(subject.clone());
-    let attributes = [("pk", key.pk()), ("sk", key.sk()), ("st", "L".to_owned())];
-    attributes.map(|(name, value)| (name.to_owned(), AttributeValue::S(value))).into()
-}
-
-fn put(item: HashMap<String, AttributeValue>) -> WriteRequest {
-    match PutRequest::builder().set_item(Some(item)).build() {
-        Ok(put) => WriteRequest::builder().put_request(put).build(),
-        Err(error) => panic!("{error}"),
+    /// Puts an item into a partition, neither counted nor failing. Returns whether the table took it.
+    pub async fn put_item(&self, pk: &str, item: &Item) -> bool {
+        let attributes = item.attributes().map(|(name, value)| (lasting(name), owned(value)));
+        let address = Address { pk: pk.to_owned(), sk: item.sort_key().to_owned() };
+        let write = Write { address, change: Change::Put(attributes.collect()), tests: Vec::new() };
+        self.table().update(&Arc::new(write)).await.is_ok()
     }
 }
 
-fn connect(database: &Database, http_client: SharedHttpClient, runtime: Runtime) -> Store {
-    let connection = Connection {
-        table: TABLE.to_owned(),
-        endpoint: Some(database.endpoint().to_owned()),
-        region: Some(database.region().to_owned()),
-        credentials: Some(SharedCredentialsProvider::new(credentials())),
-        http_client: Some(http_client),
-    };
-    Store::connect(connection, runtime)
+/// A write names its attributes by constants. There are few names, and each is leaked once.
+fn lasting(name: &str) -> &'static str {
+    static NAMES: std::sync::Mutex<Vec<&str>> = std::sync::Mutex::new(Vec::new());
+    let mut names = NAMES.lock().unwrap();
+    names.iter().copied().find(|known| *known == name).unwrap_or_else(|| {
+        let name = name.to_owned().leak();
+        names.push(name);
+        name
+    })
 }
 
-fn client(database: &Database, http_client: SharedHttpClient, runtime: &Runtime) -> Client {
-    let config = aws_sdk_dynamodb::Config::builder()
-        .behavior_version(BehaviorVersion::latest())
-        .region(Region::new(database.region().to_owned()))
-        .credentials_provider(credentials())
-        .endpoint_url(database.endpoint())
-        .retry_config(RetryConfig::disabled())
-        .sleep_impl(runtime.sleep.clone())
-        .time_source(runtime.clock.clone())
-        .http_client(http_client);
-    Client::from_conf(config.build())
-}
-
-fn credentials() -> Credentials {
-    Credentials::new("embedded", "embedded", None, None, "test")
+fn owned(value: Value<'_>) -> Value<'static> {
+    match value {
+        Value::Number(number) => Value::Number(number),
+        Value::Text(text) => Value::Text(text.into_owned().into()),
+        Value::Binary(bytes) => Value::Binary(bytes.into_owned().into()),
+        Value::Flag(flag) => Value::Flag(flag),
+        Value::Unknown => Value::Unknown,
+    }
 }

@@ -1,8 +1,14 @@
 //! Building blocks for tests.
 //!
-//! [`Meter`] counts the cost of an operation, [`Faults`] makes calls fail on purpose. Both are HTTP clients between an
-//! SDK client and the database. [`instant_runtime`] is a clock without waiting. Only tests depend on this crate, so it
-//! may panic.
+//! [`Meter`] counts the cost of an operation, [`Faults`] makes calls fail on purpose. Both stand at the interface of the
+//! table, for both kinds. What only the SDK has (capacity, lost and partial answers) they hand down to its connector.
+//! [`instant_runtime`] is a clock without waiting.
+
+#![expect(
+    clippy::unwrap_used,
+    clippy::missing_panics_doc,
+    reason = "only tests depend on this crate, and they fail by panicking"
+)]
 
 mod audit;
 mod database;
@@ -12,11 +18,14 @@ mod meter;
 mod request;
 mod runtime;
 pub mod schemas;
+mod stand_in;
 mod table;
 
 pub use audit::{Audit, comes_of_imports};
+pub use database::Items;
 pub use faults::{Fault, Faults, Point, Stop};
-pub use in_memory::{InMemory, in_memory_registry, new_table};
+pub use in_memory::InMemory;
 pub use meter::{Meter, Usage};
 pub use runtime::instant_runtime;
+pub use stand_in::stand_in;
 pub use table::TestTable;

@@ -5,34 +5,33 @@ use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use aws_smithy_runtime_api::client::http::{
-    HttpClient, HttpConnector, HttpConnectorFuture, HttpConnectorSettings, SharedHttpClient, SharedHttpConnector,
+    HttpClient, HttpConnector, HttpConnectorFuture, SharedHttpClient, SharedHttpConnector, http_client_fn,
 };
 use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
-use aws_smithy_runtime_api::client::runtime_components::RuntimeComponents;
 use aws_smithy_types::body::SdkBody;
+use registrar_store::table::{Call, Observed, Observer, Operation, Table};
 use serde_json::Value;
 
 use crate::request;
 
-/// An HTTP client that counts.
-///
-/// It adds `ReturnConsumedCapacity` to the body of a request that does not have it. The signature does not cover the
-/// addition, so this works only with databases that do not check signatures.
-#[derive(Clone, Debug)]
-pub struct Meter {
-    inner: SharedHttpClient,
-    counts: Counts,
+tokio::task_local! {
+    /// The meter of the call that is being made, for the connector below the SDK.
+    static METER: Meter;
 }
+
+/// Counts the calls of a table.
+#[derive(Clone, Debug, Default)]
+pub struct Meter(Arc<Mutex<Counted>>);
 
 /// The counts.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Usage {
-    /// Calls by DynamoDB operation.
-    pub calls: BTreeMap<String, usize>,
+    /// Calls by their kind.
+    pub calls: BTreeMap<Operation, usize>,
     /// Sequential round trips: the length of the longest chain of calls in which each began after the one before had
     /// ended.
     pub rounds: usize,
-    /// Read request units, as the database reported them. A failed call reports 0.
+    /// Read request units, as DynamoDB reported them. A failed call reports 0, and so does the embedded table.
     pub read_units: f64,
     /// Write request units, likewise.
     pub write_units: f64,
@@ -48,59 +47,80 @@ impl Usage {
 impl fmt::Display for Usage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} rounds, {} RRU, {} WRU:", self.rounds, self.read_units, self.write_units)?;
-        self.calls.iter().try_for_each(|(operation, times)| write!(f, " {times} {operation}"))
+        self.calls.iter().try_for_each(|(operation, times)| write!(f, " {times} {operation:?}"))
     }
 }
 
 impl Meter {
-    /// Counts the calls to `inner`.
-    pub fn around(inner: SharedHttpClient) -> Self {
-        Self { inner, counts: Counts::default() }
-    }
-
-    /// The HTTP client to give to an SDK client.
-    pub fn http_client(&self) -> SharedHttpClient {
-        SharedHttpClient::new(self.clone())
+    /// The table with its calls counted.
+    pub(crate) fn around(&self, table: Arc<dyn Table>) -> Arc<dyn Table> {
+        Arc::new(Observed { table, observer: self.clone() })
     }
 
     /// Returns the counts since the last time, and starts again from zero.
     pub fn take(&self) -> Usage {
-        std::mem::take(&mut *self.counts.lock()).usage
+        std::mem::take(&mut *self.lock()).usage
+    }
+
+    /// Counts a call that begins, and returns its position in a chain.
+    fn begin(&self, operation: Operation) -> usize {
+        let mut counted = self.lock();
+        *counted.usage.calls.entry(operation).or_default() += 1;
+        let round = counted.ended + 1;
+        counted.usage.rounds = counted.usage.rounds.max(round);
+        round
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Counted> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl HttpClient for Meter {
-    fn http_connector(&self, settings: &HttpConnectorSettings, components: &RuntimeComponents) -> SharedHttpConnector {
-        let inner = self.inner.http_connector(settings, components);
-        SharedHttpConnector::new(MeteredConnector { inner, counts: self.counts.clone() })
-    }
-}
-
-#[derive(Clone, Debug)]
-struct MeteredConnector {
-    inner: SharedHttpConnector,
-    counts: Counts,
-}
-
-impl HttpConnector for MeteredConnector {
-    fn call(&self, request: HttpRequest) -> HttpConnectorFuture {
-        let Self { inner, counts } = self.clone();
-        let operation = request::operation(&request);
-        let round = counts.begin(&operation);
-        HttpConnectorFuture::new(async move {
-            // The embedded database answers at once. Without this, concurrent calls would look like a chain.
+impl Observer for Meter {
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
+        Box::pin(async move {
+            let round = self.begin(operation);
+            // A table in the process answers at once. Without this, concurrent calls would look like a chain.
             tokio::task::yield_now().await;
-            let answer = inner.call(asking_for_capacity(request, &operation)).await;
-            counts.end(&operation, round, answer.as_ref().ok());
+            let answer = METER.scope(self.clone(), call).await;
+            let mut counted = self.lock();
+            counted.ended = counted.ended.max(round);
             answer
+        })
+    }
+}
+
+/// Adds the units of each call to its meter. It asks for them in the body, after the signature. So this works only with
+/// databases that do not check signatures.
+pub(crate) fn counting_units(inner: SharedHttpClient) -> SharedHttpClient {
+    http_client_fn(move |settings, parts| {
+        SharedHttpConnector::new(CountingUnits(inner.http_connector(settings, parts)))
+    })
+}
+
+#[derive(Debug)]
+struct CountingUnits(SharedHttpConnector);
+
+impl HttpConnector for CountingUnits {
+    fn call(&self, request: HttpRequest) -> HttpConnectorFuture {
+        let Ok(meter) = METER.try_with(Meter::clone) else { return self.0.call(request) };
+        let operation = request::operation(&request);
+        let answer = self.0.call(asking_for_capacity(request, &operation));
+        HttpConnectorFuture::new(async move {
+            let answer = answer.await?;
+            let usage = &mut meter.lock().usage;
+            for (read, write) in units(&operation, &answer) {
+                usage.read_units += read;
+                usage.write_units += write;
+            }
+            Ok(answer)
         })
     }
 }
 
 fn asking_for_capacity(mut request: HttpRequest, operation: &str) -> HttpRequest {
     let body = request::body(&request);
-    let asks = body.windows(b"\"ReturnConsumedCapacity\"".len()).any(|part| part == b"\"ReturnConsumedCapacity\"");
-    if asks || !request::is_on_items(operation) {
+    if !request::is_on_items(operation) {
         return request;
     }
     // A request on items always has other members, so a comma follows.
@@ -111,38 +131,11 @@ fn asking_for_capacity(mut request: HttpRequest, operation: &str) -> HttpRequest
     request
 }
 
-#[derive(Clone, Debug, Default)]
-struct Counts(Arc<Mutex<Counted>>);
-
 #[derive(Debug, Default)]
 struct Counted {
     usage: Usage,
     /// The length of the longest chain of calls that have ended.
     ended: usize,
-}
-
-impl Counts {
-    /// Counts a call that begins, and returns its position in a chain.
-    fn begin(&self, operation: &str) -> usize {
-        let mut counted = self.lock();
-        *counted.usage.calls.entry(operation.to_owned()).or_default() += 1;
-        let round = counted.ended + 1;
-        counted.usage.rounds = counted.usage.rounds.max(round);
-        round
-    }
-
-    fn end(&self, operation: &str, round: usize, answer: Option<&HttpResponse>) {
-        let mut counted = self.lock();
-        counted.ended = counted.ended.max(round);
-        for (read, write) in answer.map(|answer| units(operation, answer)).unwrap_or_default() {
-            counted.usage.read_units += read;
-            counted.usage.write_units += write;
-        }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Counted> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 /// Read and write units of each table in an answer.

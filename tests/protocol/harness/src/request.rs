@@ -1,6 +1,9 @@
-//! What a wrapper can read from a DynamoDB request.
+//! What a wrapper can read from a DynamoDB request, and how it answers one.
 
-use aws_smithy_runtime_api::client::orchestrator::HttpRequest;
+use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
+use aws_smithy_runtime_api::client::result::ConnectorError;
+use aws_smithy_runtime_api::http::StatusCode;
+use aws_smithy_types::body::SdkBody;
 
 /// The operation's name, such as `GetItem`.
 pub(crate) fn operation(request: &HttpRequest) -> String {
@@ -22,4 +25,9 @@ pub(crate) fn is_on_items(operation: &str) -> bool {
 /// Whether the operation only reads.
 pub(crate) fn is_read(operation: &str) -> bool {
     matches!(operation, "GetItem" | "BatchGetItem" | "Query" | "Scan" | "TransactGetItems")
+}
+
+pub(crate) fn answer(status: u16, body: impl Into<SdkBody>) -> Result<HttpResponse, ConnectorError> {
+    let status = StatusCode::try_from(status).map_err(|e| ConnectorError::other(e.into(), None))?;
+    Ok(HttpResponse::new(status, body.into()))
 }

@@ -1,39 +1,38 @@
 //! The kinds of table that the tests of `store` and `registry` run over.
 
+use registrar_embedded::CacheRule;
 use registrar_store::Runtime;
 
-use crate::{InMemory, in_memory_registry, new_table};
+use crate::InMemory;
+use crate::database::Database;
 
 /// A kind of table. A test takes it as its parameter, and [`over_every_table`](crate::over_every_table) runs the test
 /// with each kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TestTable {
-    /// DynamoDB, embedded in the process; or elsewhere, if the environment names an endpoint (`docs/SECOND-OPINION.md`).
+    /// The embedded table in memory, behind its cache.
     Embedded,
+    /// DynamoDB through the SDK: a stand-in in the process, or an endpoint that the environment names (`docs/SECOND-OPINION.md`).
+    DynamoDb,
 }
 
 impl TestTable {
     /// Every kind.
-    pub const ALL: [Self; 1] = [Self::Embedded];
+    pub const ALL: [Self; 2] = [Self::Embedded, Self::DynamoDb];
 
-    /// A registry over an empty table of this kind.
-    ///
-    /// # Panics
-    /// If the table cannot be made.
+    /// A registry with the default settings over an empty table of this kind.
     pub async fn registry(self, runtime: Runtime) -> InMemory {
-        match self {
-            Self::Embedded => in_memory_registry(runtime).await,
-        }
+        self.registry_without(None, runtime).await
     }
 
-    /// The same before the first start: the table does not exist.
-    ///
-    /// # Panics
-    /// If the database cannot be used.
+    /// The same without a rule of the cache.
+    pub async fn registry_without(self, rule: Option<CacheRule>, runtime: Runtime) -> InMemory {
+        InMemory::over(Database::new(self, &runtime, rule), runtime).started().await
+    }
+
+    /// A registry before the first start: the table does not exist, or has no layout.
     pub fn not_made(self, runtime: Runtime) -> InMemory {
-        match self {
-            Self::Embedded => new_table(runtime),
-        }
+        InMemory::over(Database::new(self, &runtime, None), runtime)
     }
 }
 
@@ -44,9 +43,18 @@ impl TestTable {
 /// [`TestTable`].
 #[macro_export]
 macro_rules! over_every_table {
-    ($($name:ident),* $(; parallel $($parallel:ident),+)?) => {
-        mod embedded {
-            use $crate::TestTable::Embedded as TABLE;
+    ($($tests:tt)*) => {
+        $crate::over_table!(embedded, Embedded: $($tests)*);
+        $crate::over_table!(dynamodb, DynamoDb: $($tests)*);
+    };
+}
+
+/// The same for one kind of table, in a module of the given name.
+#[macro_export]
+macro_rules! over_table {
+    ($module:ident, $kind:ident: $($name:ident),* $(; parallel $($parallel:ident),+)?) => {
+        mod $module {
+            use $crate::TestTable::$kind as TABLE;
 
             $(#[tokio::test]
             async fn $name() {

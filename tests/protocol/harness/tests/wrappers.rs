@@ -1,162 +1,121 @@
-//! Tests of the meter and the faults, with a plain SDK client over the database.
+//! Tests of the meter and the faults.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use aws_sdk_dynamodb::Client;
-use aws_sdk_dynamodb::error::{ProvideErrorMetadata as _, SdkError};
-use aws_sdk_dynamodb::operation::transact_write_items::TransactWriteItemsError;
-use aws_sdk_dynamodb::operation::update_item::{UpdateItemError, UpdateItemOutput};
-use aws_sdk_dynamodb::types::{
-    AttributeDefinition, AttributeValue, BillingMode, KeySchemaElement, KeyType, Put, ReturnValue, ScalarAttributeType,
-    TransactWriteItem,
-};
-use registrar_harness::{Fault, Faults, Meter, Point, Usage, instant_runtime, new_table};
+use registrar_harness::schemas::subject;
+use registrar_harness::{Fault, InMemory, Point, TestTable, Usage, instant_runtime};
+use registrar_model::{ContextName, SchemaId};
+use registrar_store::table::{self, Change, Edit, Operation, Transaction, Write};
+use registrar_store::{Key, StoreError};
 
-const TABLE: &str = "registry";
-
-async fn client() -> (Client, Meter, Faults) {
-    let at = new_table(instant_runtime(1));
-    let faults = Faults::around(at.http_client());
-    let meter = Meter::around(faults.http_client());
-    let client = at.client_through(meter.http_client());
-    client
-        .create_table()
-        .table_name(TABLE)
-        .billing_mode(BillingMode::PayPerRequest)
-        .key_schema(KeySchemaElement::builder().attribute_name("pk").key_type(KeyType::Hash).build().unwrap())
-        .attribute_definitions(
-            AttributeDefinition::builder().attribute_name("pk").attribute_type(ScalarAttributeType::S).build().unwrap(),
-        )
-        .send()
-        .await
-        .unwrap();
-    meter.take();
-    faults.reset();
-    (client, meter, faults)
+fn one_more() -> Write {
+    let address = Key::Counter(ContextName::default_context(), SchemaId::FIRST).address();
+    Write { address, change: Change::Update(vec![Edit::Add("n", 1)]), tests: Vec::new() }
 }
 
-fn key(pk: &str) -> AttributeValue {
-    AttributeValue::S(pk.to_owned())
+/// One attempt, without the retries of the store.
+async fn count(at: &InMemory) -> Result<(), table::Fault> {
+    at.faults.table().update(&Arc::new(one_more())).await.map(drop)
 }
 
-async fn count(client: &Client) -> Result<UpdateItemOutput, SdkError<UpdateItemError>> {
-    let add = client.update_item().table_name(TABLE).key("pk", key("n")).update_expression("ADD hits :one");
-    let add = add.expression_attribute_values(":one", AttributeValue::N("1".to_owned()));
-    add.return_values(ReturnValue::UpdatedNew).send().await
+async fn counted(at: &InMemory) -> u32 {
+    at.audit.store().last_id(&ContextName::default_context()).await.unwrap().map_or(0, SchemaId::get)
 }
 
-async fn hits(client: &Client) -> Option<String> {
-    let got = client.get_item().table_name(TABLE).key("pk", key("n")).consistent_read(true).send().await.unwrap();
-    Some(got.item?["hits"].as_n().unwrap().clone())
+async fn read(at: &InMemory) {
+    at.store.head(&subject("s")).await.unwrap();
 }
 
-async fn transact(client: &Client) -> Result<(), SdkError<TransactWriteItemsError>> {
-    let put = |pk| {
-        let put = Put::builder().table_name(TABLE).item("pk", key(pk)).build().unwrap();
-        TransactWriteItem::builder().put(put).build()
-    };
-    client.transact_write_items().transact_items(put("a")).transact_items(put("b")).send().await.map(drop)
+async fn the_meter_counts_calls_rounds_and_units(table: TestTable) {
+    let at = table.registry(instant_runtime(1)).await;
+    tokio::join!(read(&at), read(&at), read(&at));
+    at.store.next_id(&ContextName::default_context()).await.unwrap();
+    let calls = BTreeMap::from([(Operation::Get, 3), (Operation::Update, 1)]);
+    let unit = f64::from(table == TestTable::DynamoDb);
+    assert_eq!(at.meter.take(), Usage { calls, rounds: 2, read_units: 3.0 * unit, write_units: unit });
+    assert_eq!(at.meter.take(), Usage::default());
 }
 
-#[tokio::test]
-async fn the_meter_counts_calls_rounds_and_units() {
-    let (client, meter, _) = client().await;
-    transact(&client).await.unwrap();
-    tokio::join!(hits(&client), hits(&client), hits(&client));
-    count(&client).await.unwrap();
-    let expected = Usage {
-        calls: BTreeMap::from([("GetItem".into(), 3), ("TransactWriteItems".into(), 1), ("UpdateItem".into(), 1)]),
-        rounds: 3,
-        read_units: 3.0,
-        write_units: 5.0,
-    };
-    assert_eq!(meter.take(), expected);
-    assert_eq!(meter.take(), Usage::default());
-}
-
-#[tokio::test]
-async fn a_chain_beside_another_call_is_still_a_chain() {
-    let (client, meter, faults) = client().await;
-    let mut stop = faults.stop_at_call(1, Point::Before);
-    let slow = hits(&client);
+async fn a_chain_beside_another_call_is_still_a_chain(table: TestTable) {
+    let at = table.registry(instant_runtime(1)).await;
+    let mut stop = at.faults.stop_at_call(1, Point::Before);
     let chain = async {
         stop.reached().await;
-        hits(&client).await;
-        hits(&client).await;
+        read(&at).await;
+        read(&at).await;
         stop.release();
     };
-    tokio::join!(slow, chain);
-    assert_eq!((meter.take().rounds, faults.left()), (2, 0));
+    tokio::join!(read(&at), chain);
+    assert_eq!((at.meter.take().rounds, at.faults.left()), (2, 0));
 }
 
-#[tokio::test]
-async fn each_fault_fails_once_and_has_its_effect_or_not() {
-    let (client, _, faults) = client().await;
+async fn each_fault_fails_once_and_has_its_effect_or_not(table: TestTable) {
+    let at = table.registry(instant_runtime(1)).await;
     let mut expected = 0;
-    for fault in Fault::all().filter(|fault| fault.can_hit("UpdateItem")) {
-        faults.at_next("UpdateItem", fault);
-        let error = count(&client).await.unwrap_err();
-        match fault {
-            Fault::TimeoutBefore | Fault::TimeoutAfter => {
-                assert!(matches!(&error, SdkError::DispatchFailure(e) if e.is_timeout()), "{error:?}");
-            }
-            Fault::InternalError | Fault::InternalErrorAfter => {
-                assert_eq!(error.code(), Some("InternalServerError"));
-                assert_eq!(error.raw_response().unwrap().status().as_u16(), 500);
-            }
-            Fault::Refused => assert_eq!(error.code(), Some("AccessDeniedException")),
-            Fault::Throttled => assert_eq!(error.code(), Some("ThrottlingException")),
-            Fault::Conflict => assert_eq!(error.code(), Some("TransactionConflictException")),
-            _ => panic!("{fault:?} is not for a single write"),
+    for operation in [Operation::Update, Operation::Commit] {
+        for (fault, token) in
+            Fault::all().filter(|fault| fault.can_hit(operation) && fault.can_happen_to(table)).zip(0..)
+        {
+            at.faults.at_next(operation, fault);
+            let error = match operation {
+                Operation::Update => count(&at).await.unwrap_err(),
+                _ => at
+                    .faults
+                    .table()
+                    .commit(&Arc::new(Transaction { writes: vec![one_more()], token }))
+                    .await
+                    .unwrap_err(),
+            };
+            let is_told = match fault {
+                Fault::Failed => matches!(error, table::Fault::Final(StoreError::Disk(_))),
+                Fault::Refused => matches!(error, table::Fault::Final(StoreError::Refused(_))),
+                Fault::Busy | Fault::Throttled | Fault::Conflict | Fault::CancelledForLoad => {
+                    matches!(error, table::Fault::Busy(_))
+                }
+                _ => matches!(error, table::Fault::Lost(_)),
+            };
+            assert!(is_told, "{fault:?}: {error:?}");
+            expected += u32::from(fault.takes_effect());
+            assert_eq!((counted(&at).await, at.faults.left()), (expected, 0), "{fault:?}");
         }
-        expected += i32::from(fault.takes_effect());
-        assert_eq!(hits(&client).await.unwrap_or_else(|| "0".into()), expected.to_string(), "{fault:?}");
     }
-    assert_eq!((expected, faults.left()), (2, 0));
-    count(&client).await.unwrap();
+    count(&at).await.unwrap();
 }
 
-#[tokio::test]
-async fn cancelled_transactions_give_a_reason_for_each_action() {
-    let (client, _, faults) = client().await;
-    for (fault, code) in [(Fault::Conflict, "TransactionConflict"), (Fault::CancelledForLoad, "ThrottlingError")] {
-        faults.at_call(1, fault);
-        let error = transact(&client).await.unwrap_err().into_service_error();
-        let TransactWriteItemsError::TransactionCanceledException(cancelled) = error else { panic!("{error:?}") };
-        let codes: Vec<_> = cancelled.cancellation_reasons().iter().map(|reason| reason.code().unwrap()).collect();
-        assert_eq!(codes, [code, "None"]);
-    }
-    transact(&client).await.unwrap();
-    assert_eq!(faults.reset(), ["TransactWriteItems"; 3]);
-}
-
-#[tokio::test]
-async fn faults_strike_the_call_they_are_meant_for() {
-    let (client, _, faults) = client().await;
-    faults.at_call(3, Fault::TimeoutBefore);
+async fn faults_strike_the_call_they_are_meant_for(table: TestTable) {
+    let at = table.registry(instant_runtime(1)).await;
+    at.faults.at_call(3, Fault::Busy);
     for succeeds in [true, true, false, true] {
-        assert_eq!(count(&client).await.is_ok(), succeeds);
+        assert_eq!(count(&at).await.is_ok(), succeeds);
     }
-    faults.at_call(1, Fault::TimeoutBefore);
-    assert_eq!(faults.reset(), ["UpdateItem"; 4]);
-    count(&client).await.unwrap();
-    assert_eq!(hits(&client).await.as_deref(), Some("4"));
+    at.faults.at_call(1, Fault::Busy);
+    assert_eq!(at.faults.reset(), [Operation::Update; 4]);
+    count(&at).await.unwrap();
+    assert_eq!(counted(&at).await, 4);
 }
 
-#[tokio::test]
-async fn a_call_dropped_at_a_stop_has_happened_or_not() {
-    let (client, _, faults) = client().await;
-    for (point, expected) in [(Point::Before, None), (Point::After, Some("1".to_owned()))] {
-        let mut stop = faults.stop_at_nth("UpdateItem", 1, point);
+async fn a_call_dropped_at_a_stop_has_happened_or_not(table: TestTable) {
+    let at = table.registry(instant_runtime(1)).await;
+    for (point, expected) in [(Point::Before, 0), (Point::After, 1)] {
+        let mut stop = at.faults.stop_at_nth(Operation::Update, 1, point);
         tokio::select! {
-            _ = count(&client) => panic!("went past the stop"),
+            _ = count(&at) => panic!("went past the stop"),
             () = stop.reached() => {}
         }
-        assert_eq!(hits(&client).await, expected);
+        assert_eq!(counted(&at).await, expected);
     }
 }
+
+registrar_harness::over_every_table!(
+    the_meter_counts_calls_rounds_and_units,
+    a_chain_beside_another_call_is_still_a_chain,
+    each_fault_fails_once_and_has_its_effect_or_not,
+    faults_strike_the_call_they_are_meant_for,
+    a_call_dropped_at_a_stop_has_happened_or_not
+);
 
 #[test]
 fn a_seed_gives_the_same_numbers_again() {

@@ -7,14 +7,16 @@ use std::task::{Context, Poll, Wake, Waker};
 
 use registrar_harness::{InMemory, instant_runtime};
 use registrar_registry::{Registry, Settings};
-use registrar_store::{ProtocolGuard, ProtocolStep};
+use registrar_store::table::Observed;
+use registrar_store::{ProtocolGuard, ProtocolStep, Store};
 
 use crate::explain::world;
+use crate::ground::Ground;
 use crate::operation::Operation;
 use crate::perform::{alias_in, perform};
 use crate::scenario::Scenario;
 use crate::schedule::{Fate, Scheduler};
-use crate::turns::{Grant, Queue, Turns};
+use crate::turns::{Grant, INSIDE_CACHE, InsideCache, Queue, Turns};
 
 /// A schedule with more turns than this has gone wrong.
 const MOST_TURNS: usize = 20_000;
@@ -59,7 +61,7 @@ pub struct History {
     pub died: bool,
     /// The turns, for the report.
     pub log: Vec<String>,
-    /// The number of DynamoDB calls and of operations that began.
+    /// The number of calls and of operations that began.
     pub turns: usize,
     /// How many calls got no answer.
     pub lost: usize,
@@ -187,6 +189,7 @@ async fn client(
 /// Runs the clients of a scenario on a registry without one guard or step, in the scheduler's order.
 pub fn race(
     world_now: &InMemory,
+    ground: Ground,
     scenario: &Scenario,
     mut scheduler: Scheduler,
     dropped: Option<ProtocolGuard>,
@@ -195,16 +198,22 @@ pub fn race(
     let notes = Notes::default();
     // The answer of a replica that is behind.
     let weak = dropped == Some(ProtocolGuard::Step(ProtocolStep::StrongRead));
-    let behind = weak.then(|| world(scenario).http_client());
+    let behind = weak.then(|| world(scenario, ground.table(), None).table());
     let mut tasks: Vec<Task> = scenario
         .numbered()
         .into_iter()
         .enumerate()
         .map(|(index, operations)| {
             let runtime = instant_runtime(1_000 + index as u64);
-            let order = scheduler.reads(index);
-            let wrap = |inner| Turns::around(inner, behind.clone(), queue.clone(), index, order);
-            let store = world_now.store_through(runtime, wrap);
+            let observer = InsideCache { queue: queue.clone(), client: index };
+            let table = match ground {
+                Ground::InsideCache => world_now.table_with(|table| Arc::new(Observed { table, observer })),
+                Ground::DynamoDb | Ground::Embedded => world_now.table(),
+            };
+            let (order, loses_answers) = (scheduler.reads(index).into(), ground == Ground::DynamoDb);
+            let turns =
+                Turns { table, behind: behind.clone(), loses_answers, queue: queue.clone(), client: index, order };
+            let store = Store::new(Arc::new(turns), runtime);
             let registry = Registry::new(store.without(dropped), Settings::default());
             Task::new(client(registry, queue.clone(), index, operations, scenario.subjects.clone(), notes.clone()))
         })
@@ -222,8 +231,9 @@ pub fn race(
         queue.put_back(waiting);
         history.turns += 1;
         let client = turn.client;
+        let is_call = !turn.what.starts_with("begins") && !turn.what.starts_with(INSIDE_CACHE);
         // Losing an id is no error. But an import may use the lost id, and then there are too many orders to try.
-        let may_lose = !(turn.what.starts_with("begins") || imports && turn.what.starts_with("UpdateItem"));
+        let may_lose = is_call && !(imports && turn.what.starts_with("Update"));
         let fate = scheduler.fate(client, may_lose);
         let dies = matches!(fate, Fate::Dies | Fate::Goes(Grant::RunUnheard));
         let lost = matches!(fate, Fate::Goes(Grant::AnswerLost | Grant::CallLost));

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use registrar_harness::{InMemory, in_memory_registry, instant_runtime};
+use registrar_embedded::CacheRule;
+use registrar_harness::{InMemory, TestTable, instant_runtime};
 use registrar_model::ContextName;
 use registrar_registry::Registry;
 
@@ -28,7 +29,8 @@ struct Outcome {
     left: Left,
 }
 
-/// Runs a scenario without races, and remembers the result of each order.
+/// Runs a scenario without races, and remembers the result of each order. It uses the embedded table for
+/// every race, so a race over DynamoDB also shows that both tables answer alike.
 #[derive(Debug)]
 pub struct Explainer<'a> {
     scenario: &'a Scenario,
@@ -38,9 +40,9 @@ pub struct Explainer<'a> {
 }
 
 /// A registry after the scenario's first part.
-pub fn world(scenario: &Scenario) -> InMemory {
+pub fn world(scenario: &Scenario, table: TestTable, dropped: Option<CacheRule>) -> InMemory {
     finish(async {
-        let world = in_memory_registry(instant_runtime(1)).await;
+        let world = table.registry_without(dropped, instant_runtime(1)).await;
         for operation in &scenario.setup {
             // A refused operation of the first part is part of it as well.
             let _ = Box::pin(perform(&world.registry, operation)).await;
@@ -127,7 +129,7 @@ impl<'a> Explainer<'a> {
         if let Some(known) = self.outcomes.get(&order) {
             return known.clone();
         }
-        let world = world(self.scenario);
+        let world = world(self.scenario, TestTable::Embedded, None);
         let outcome = finish(async {
             let mut answers = BTreeMap::new();
             for (at, &call) in order.calls.iter().enumerate() {

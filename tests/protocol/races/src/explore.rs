@@ -8,6 +8,7 @@ use registrar_store::{ProtocolGuard, ProtocolStep};
 
 use crate::drive::{History, finish, race};
 use crate::explain::{Explainer, world};
+use crate::ground::{Dropped, Ground};
 use crate::observe::observe;
 use crate::operation::Operation;
 use crate::perform::perform;
@@ -55,21 +56,23 @@ pub fn explore(
     topic: Topic,
     seed: u64,
     schedules: std::ops::Range<u64>,
-    dropped: Option<ProtocolGuard>,
+    ground: Ground,
+    dropped: Option<Dropped>,
 ) -> (Explored, Option<Violation>) {
     let scenario = Scenario::new(topic, seed);
     let mut explainer = Explainer::new(&scenario);
     let mut explored = Explored::default();
     let mut violation = None;
     for schedule in schedules {
-        let (history, wrong) = one(&mut explainer, seed, schedule, dropped);
+        let (history, wrong) = one(&mut explainer, seed, schedule, ground, dropped);
         explored.schedules += 1;
         explored.turns += history.turns;
         explored.deaths += usize::from(history.died);
         explored.lost += history.lost;
         if let Some(wrong) = wrong {
             let seed = Seed { topic, scenario: seed, schedule };
-            violation = Some(Violation { story: story(&scenario, &history, &wrong), seed });
+            violation =
+                Some(Violation { story: format!("over {ground:?}\n{}", story(&scenario, &history, &wrong)), seed });
             break;
         }
     }
@@ -81,12 +84,14 @@ fn one(
     explainer: &mut Explainer<'_>,
     seed: u64,
     schedule: u64,
-    dropped: Option<ProtocolGuard>,
+    ground: Ground,
+    dropped: Option<Dropped>,
 ) -> (History, Option<String>) {
     let scenario = explainer.scenario().clone();
-    let world = world(&scenario);
+    let world = world(&scenario, ground.table(), dropped.and_then(Dropped::rule));
+    let dropped = dropped.and_then(Dropped::guard);
     let scheduler = Scheduler::new(seed ^ (schedule << 32), scenario.clients.len());
-    let history = race(&world, &scenario, scheduler, dropped);
+    let history = race(&world, ground, &scenario, scheduler, dropped);
     if history.died {
         finish(finish_sweeps(&world.registry, &scenario.subjects));
     }

@@ -10,6 +10,7 @@
 pub mod drive;
 pub mod explain;
 pub mod explore;
+pub mod ground;
 pub mod made;
 pub mod observe;
 pub mod operation;

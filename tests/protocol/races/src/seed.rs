@@ -3,9 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-use registrar_store::ProtocolGuard;
-
 use crate::explore::{Explored, Violation, explore};
+use crate::ground::{Dropped, Ground};
 use crate::scenario::Topic;
 
 /// `Topic:seed:schedule`.
@@ -21,8 +20,8 @@ pub struct Seed {
 
 impl Seed {
     /// Runs the schedule.
-    pub fn run(self, dropped: Option<ProtocolGuard>) -> (Explored, Option<Violation>) {
-        explore(self.topic, self.scenario, self.schedule..self.schedule + 1, dropped)
+    pub fn run(self, ground: Ground, dropped: Option<Dropped>) -> (Explored, Option<Violation>) {
+        explore(self.topic, self.scenario, self.schedule..self.schedule + 1, ground, dropped)
     }
 }
 

@@ -4,15 +4,9 @@ use std::future::pending;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use aws_smithy_runtime_api::client::http::{
-    HttpClient, HttpConnector, HttpConnectorFuture, HttpConnectorSettings, SharedHttpClient, SharedHttpConnector,
-};
-use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
-use aws_smithy_runtime_api::client::result::ConnectorError;
-use aws_smithy_runtime_api::client::runtime_components::RuntimeComponents;
+use registrar_store::table::{Call, Consistency, Fault, Observer, Operation, Table};
 use tokio::sync::oneshot;
 
-use crate::parts::in_parts;
 use crate::random::Random;
 
 /// What happens to a client at its turn.
@@ -43,7 +37,7 @@ pub struct Turn {
 impl Turn {
     /// Whether the call is a transaction.
     pub fn is_transaction(&self) -> bool {
-        self.what.starts_with("TransactWriteItems")
+        self.what.starts_with("Commit")
     }
 
     /// Lets the call happen. A client that has died does not receive it.
@@ -93,74 +87,37 @@ impl Queue {
     }
 }
 
-/// The HTTP client of one client, whose calls each wait for a turn.
-#[derive(Clone, Debug)]
-pub struct Turns {
-    inner: SharedHttpClient,
-    behind: Option<SharedHttpClient>,
-    queue: Queue,
-    client: usize,
-    order: Arc<Mutex<Random>>,
+/// The table of one client, whose calls each wait for a turn.
+#[derive(Debug)]
+pub(crate) struct Turns {
+    pub(crate) table: Arc<dyn Table>,
+    /// An older copy of the table, which may answer reads that are not strongly consistent.
+    pub(crate) behind: Option<Arc<dyn Table>>,
+    /// Whether an answer can be lost after its call took effect.
+    pub(crate) loses_answers: bool,
+    pub(crate) queue: Queue,
+    pub(crate) client: usize,
+    /// Decides the order in which the items of a batch are read.
+    pub(crate) order: Mutex<Random>,
 }
 
 impl Turns {
-    /// Sends calls of `client` to `inner`. Reads that are not strongly consistent may be answered by `behind`, an older
-    /// copy of the database. `order` decides the order in which the items of a batch are read.
-    pub fn around(
-        inner: SharedHttpClient,
-        behind: Option<SharedHttpClient>,
-        queue: Queue,
-        client: usize,
-        order: Random,
-    ) -> SharedHttpClient {
-        SharedHttpClient::new(Self { inner, behind, queue, client, order: Arc::new(Mutex::new(order)) })
-    }
-}
-
-impl HttpClient for Turns {
-    fn http_connector(&self, settings: &HttpConnectorSettings, components: &RuntimeComponents) -> SharedHttpConnector {
-        let connector = |client: &SharedHttpClient| client.http_connector(settings, components);
-        SharedHttpConnector::new(WaitingConnector {
-            inner: connector(&self.inner),
-            behind: self.behind.as_ref().map(connector),
-            queue: self.queue.clone(),
-            client: self.client,
-            order: Arc::clone(&self.order),
-        })
-    }
-}
-
-/// The connector below [`Turns`].
-#[derive(Clone, Debug)]
-pub(crate) struct WaitingConnector {
-    inner: SharedHttpConnector,
-    behind: Option<SharedHttpConnector>,
-    queue: Queue,
-    client: usize,
-    order: Arc<Mutex<Random>>,
-}
-
-impl WaitingConnector {
-    /// A random order of the items of a batch.
-    pub(crate) fn shuffle<T>(&self, items: &mut [T]) {
-        self.order.lock().unwrap_or_else(PoisonError::into_inner).shuffle(items);
-    }
-
-    /// Makes one call of the database at its turn; `weak` is a read without strong consistency.
-    pub(crate) async fn call_in_turn(
-        &self,
+    /// Makes one call of the table at its turn.
+    pub(crate) async fn in_turn<'a, T>(
+        &'a self,
         what: String,
-        request: HttpRequest,
-        weak: bool,
-    ) -> Result<HttpResponse, ConnectorError> {
+        consistency: Consistency,
+        call: impl FnOnce(&'a dyn Table) -> Call<'a, T>,
+    ) -> Result<T, Fault> {
+        let weak = consistency == Consistency::Eventual;
         self.queue.weak.fetch_add(usize::from(weak), Ordering::Relaxed);
         let grant = self.queue.turn(self.client, what).await;
-        let lost = || Err(ConnectorError::timeout("nothing came back".into()));
-        let behind = self.behind.as_ref().filter(|_| weak && grant == Grant::RunStale);
-        if grant == Grant::CallLost {
+        let lost = || Err(Fault::Lost("nothing came back".to_owned()));
+        if grant == Grant::CallLost || (grant == Grant::AnswerLost && !self.loses_answers) {
             return lost();
         }
-        let answer = behind.unwrap_or(&self.inner).call(request).await;
+        let behind = self.behind.as_ref().filter(|_| weak && grant == Grant::RunStale);
+        let answer = call(&**behind.unwrap_or(&self.table)).await;
         match grant {
             Grant::Run | Grant::RunStale | Grant::CallLost => answer,
             Grant::AnswerLost => lost(),
@@ -169,9 +126,25 @@ impl WaitingConnector {
     }
 }
 
-impl HttpConnector for WaitingConnector {
-    fn call(&self, request: HttpRequest) -> HttpConnectorFuture {
-        let this = self.clone();
-        HttpConnectorFuture::new(async move { in_parts(&this, request).await })
+/// Turns between the cache and its table: after a read and before its fill, and on both sides of a barred write.
+#[derive(Debug)]
+pub(crate) struct InsideCache {
+    pub(crate) queue: Queue,
+    pub(crate) client: usize,
+}
+
+/// How the texts of these turns begin.
+pub(crate) const INSIDE_CACHE: &str = "cache";
+
+impl Observer for InsideCache {
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
+        Box::pin(async move {
+            if !operation.is_read() {
+                self.queue.turn(self.client, format!("{INSIDE_CACHE} passes on {operation:?}")).await;
+            }
+            let answer = call.await;
+            self.queue.turn(self.client, format!("{INSIDE_CACHE} gets the answer to {operation:?}")).await;
+            answer
+        })
     }
 }

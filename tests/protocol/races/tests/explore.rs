@@ -6,6 +6,7 @@
 use std::process::ExitCode;
 
 use registrar_races::explore::{Explored, Violation, explore};
+use registrar_races::ground::Ground;
 use registrar_races::made::made;
 use registrar_races::print;
 use registrar_races::scenario::Topic;
@@ -18,8 +19,15 @@ const SCENARIOS: u64 = 10;
 const SCHEDULES_MADE: u64 = 10;
 
 fn main() -> ExitCode {
+    let ends = std::thread::scope(|scope| {
+        Ground::ALL.map(|ground| scope.spawn(move || over(ground))).map(|run| run.join().ok())
+    });
+    if ends.iter().all(|end| *end == Some(ExitCode::SUCCESS)) { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+fn over(ground: Ground) -> ExitCode {
     if let Ok(seed) = std::env::var("REGISTRAR_RACES_SEED") {
-        return replay(&seed);
+        return replay(&seed, ground);
     }
     let scenarios = number("REGISTRAR_RACES").unwrap_or(SCENARIOS);
     let from = number("REGISTRAR_RACES_FROM").unwrap_or(1);
@@ -32,17 +40,19 @@ fn main() -> ExitCode {
         let seeds = if made { 1..made_by_hand() } else { from..from + scenarios };
         let schedules = if made { from..from + SCHEDULES_MADE.max(scenarios) } else { 0..SCHEDULES };
         for seed in seeds {
-            let (part, violation) = explore(topic, seed, schedules.clone(), None);
+            let (part, violation) = explore(topic, seed, schedules.clone(), ground, None);
             explored.add(part);
             violations.extend(violation);
         }
-        report(&format!("{topic:?}"), explored);
+        report(&format!("{ground:?}, {topic:?}"), explored);
         all.add(explored);
     }
-    report("all", all);
+    report(&format!("{ground:?}, all"), all);
     violations.iter().for_each(tell);
     let (schedules, wrong) = (all.schedules, violations.len());
-    print(&format!("proof: {schedules} schedules explored, {wrong} violations (scenarios from {from} of each topic)"));
+    print(&format!(
+        "proof: {ground:?}: {schedules} schedules explored, {wrong} violations (scenarios from {from} of each topic)"
+    ));
     if violations.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
@@ -65,7 +75,7 @@ fn tell(violation: &Violation) {
     print(&format!("VIOLATION {}\n{}", violation.seed, violation.story));
 }
 
-fn replay(seed: &str) -> ExitCode {
+fn replay(seed: &str, ground: Ground) -> ExitCode {
     let seed: Seed = match seed.parse() {
         Ok(seed) => seed,
         Err(wrong) => {
@@ -73,8 +83,8 @@ fn replay(seed: &str) -> ExitCode {
             return ExitCode::FAILURE;
         }
     };
-    let (explored, violation) = seed.run(None);
-    report(&seed.to_string(), explored);
+    let (explored, violation) = seed.run(ground, None);
+    report(&format!("{ground:?}, {seed}"), explored);
     violation.iter().for_each(tell);
     if violation.is_none() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

@@ -1,4 +1,4 @@
-//! Removes every condition of every transaction and every step beside them, one by one, and shows a schedule that goes
+//! Removes every condition of a transaction, step beside them and rule of the cache, one by one, and shows a schedule that goes
 //! wrong without it. If no schedule goes wrong, the test fails: either the guard is not necessary, or the explorer does
 //! not see what it protects.
 //!
@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::process::ExitCode;
 
 use registrar_races::explore::explore;
+use registrar_races::ground::{Dropped, Ground};
 use registrar_races::made::made;
 use registrar_races::print;
 use registrar_races::scenario::Topic;
@@ -38,35 +39,34 @@ fn main() -> ExitCode {
     };
     let only = std::env::var("REGISTRAR_RACES_GUARD").ok();
     let searches: Option<usize> = std::env::var("REGISTRAR_RACES_SEARCH").ok().and_then(|most| most.parse().ok());
-    let chosen = |guard: &ProtocolGuard| only.as_ref().is_none_or(|only| *only == guard.to_string());
-    let (mut conditions, mut steps, mut failures) = (0, 0, 0);
-    for guard in ProtocolGuard::all().filter(chosen) {
-        let seeds = kept.get(&guard.to_string()).map_or(&[][..], Vec::as_slice);
-        let missed = match searches {
-            Some(seeds) => Ok(search(guard, seeds)),
-            None => missed(guard, seeds),
+    let mut all_missed = true;
+    for ground in Ground::ALL {
+        let chosen = |guard: &Dropped| {
+            guard.grounds().contains(&ground) && only.as_ref().is_none_or(|only| *only == guard.to_string())
         };
-        match &missed {
-            Err(wrong) => print(&format!("{guard}: {wrong}")),
-            Ok(false) => print(&format!("{guard}: nothing goes wrong without it")),
-            Ok(true) => {}
+        let (mut removed, mut failures) = (0, 0);
+        for guard in Dropped::all().filter(chosen) {
+            let seeds = kept.get(&guard.to_string()).map_or(&[][..], Vec::as_slice);
+            let missed = match searches {
+                Some(seeds) => Ok(search(ground, guard, seeds)),
+                None => missed(ground, guard, seeds),
+            };
+            match &missed {
+                Err(wrong) => print(&format!("{guard}: {wrong}")),
+                Ok(false) => print(&format!("{guard}: nothing goes wrong without it")),
+                Ok(true) => {}
+            }
+            removed += 1;
+            failures += usize::from(missed != Ok(true));
         }
-        failures += usize::from(missed != Ok(true));
-        match guard {
-            ProtocolGuard::Guard(..) => conditions += 1,
-            ProtocolGuard::Step(_) => steps += 1,
-        }
+        print(&format!("proof: {ground:?}: {removed} guards removed one by one, {failures} not missed"));
+        all_missed &= failures == 0;
     }
-    let plans = PlanName::ALL.len();
-    print(&format!(
-        "proof: {conditions} conditions of {plans} transactions and {steps} steps beside them removed one by one, \
-         {failures} not missed"
-    ));
-    if failures == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if all_missed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 fn kept() -> Result<BTreeMap<String, Vec<Seed>>, String> {
-    let known: Vec<String> = ProtocolGuard::all().map(|guard| guard.to_string()).collect();
+    let known: Vec<String> = Dropped::all().map(|guard| guard.to_string()).collect();
     let mut kept = BTreeMap::new();
     for line in KEPT.lines().filter(|line| !line.starts_with('#') && !line.is_empty()) {
         let (name, seeds) = line.split_once('\t').ok_or_else(|| format!("no tab in {line:?}"))?;
@@ -82,29 +82,29 @@ fn kept() -> Result<BTreeMap<String, Vec<Seed>>, String> {
 }
 
 /// Whether a schedule goes wrong without the guard; an error if it goes wrong with it.
-fn missed(guard: ProtocolGuard, seeds: &[Seed]) -> Result<bool, String> {
+fn missed(ground: Ground, guard: Dropped, seeds: &[Seed]) -> Result<bool, String> {
     for seed in seeds {
-        if let (_, Some(violation)) = seed.run(None) {
+        if let (_, Some(violation)) = seed.run(ground, None) {
             return Err(format!("{seed} goes wrong with it as well\n{}", violation.story));
         }
-        if let (_, Some(_)) = seed.run(Some(guard)) {
+        if let (_, Some(_)) = seed.run(ground, Some(guard)) {
             print(&format!("without {guard}: {seed} goes wrong"));
             return Ok(true);
         }
         print(&format!("without {guard}: {seed} does not go wrong any more"));
     }
-    Ok(search(guard, 1))
+    Ok(search(ground, guard, 1))
 }
 
 /// Looks for schedules that go wrong without the guard, and prints a line to keep: first in the scenarios made for it,
 /// then in every topic that could show it.
-fn search(guard: ProtocolGuard, seeds: usize) -> bool {
+fn search(ground: Ground, guard: Dropped, seeds: usize) -> bool {
     let name = guard.to_string();
     let mut found: Vec<Seed> = Vec::new();
     let mut schedules = 0;
     for (made, place) in made().iter().zip(1..) {
         if made.shows.contains(&&*name) {
-            schedules += look(guard, (Topic::Made, place), SCHEDULES_MADE, seeds, &mut found);
+            schedules += look(ground, guard, (Topic::Made, place), SCHEDULES_MADE, seeds, &mut found);
         }
     }
     for scenario in 1..=SCENARIOS {
@@ -112,7 +112,7 @@ fn search(guard: ProtocolGuard, seeds: usize) -> bool {
             break;
         }
         for &topic in topics(guard) {
-            schedules += look(guard, (topic, scenario), SCHEDULES, seeds, &mut found);
+            schedules += look(ground, guard, (topic, scenario), SCHEDULES, seeds, &mut found);
         }
     }
     let line = found.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
@@ -123,7 +123,8 @@ fn search(guard: ProtocolGuard, seeds: usize) -> bool {
 
 /// Runs the schedules of one scenario until enough are found; returns how many ran.
 fn look(
-    guard: ProtocolGuard,
+    ground: Ground,
+    guard: Dropped,
     (topic, scenario): (Topic, u64),
     most: u64,
     enough: usize,
@@ -131,11 +132,11 @@ fn look(
 ) -> usize {
     let (mut next, mut schedules) = (0, 0);
     while next < most && found.len() < enough {
-        let (explored, violation) = explore(topic, scenario, next..most, Some(guard));
+        let (explored, violation) = explore(topic, scenario, next..most, ground, Some(guard));
         schedules += explored.schedules;
         let Some(violation) = violation else { break };
         next = violation.seed.schedule + 1;
-        if violation.seed.run(None).1.is_none() {
+        if violation.seed.run(ground, None).1.is_none() {
             found.push(violation.seed);
         }
     }
@@ -143,10 +144,11 @@ fn look(
 }
 
 /// The topics that could show it.
-fn topics(guard: ProtocolGuard) -> &'static [Topic] {
+fn topics(guard: Dropped) -> &'static [Topic] {
     match guard {
-        ProtocolGuard::Guard(plan, guard) => topics_of_plan(plan, guard),
-        ProtocolGuard::Step(step) => topics_of_step(step),
+        Dropped::Cache(_) => &[Topic::Subject, Topic::Contents],
+        Dropped::Protocol(ProtocolGuard::Guard(plan, guard)) => topics_of_plan(plan, guard),
+        Dropped::Protocol(ProtocolGuard::Step(step)) => topics_of_step(step),
     }
 }
 

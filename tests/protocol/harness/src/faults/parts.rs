@@ -5,7 +5,7 @@ use aws_smithy_runtime_api::client::result::ConnectorError;
 use aws_smithy_types::body::SdkBody;
 use serde_json::{Value, json};
 
-use super::respond;
+use super::connector::respond;
 use crate::request;
 
 /// A sort key that stands for the beginning of a range, which has no key.
@@ -40,13 +40,6 @@ pub(super) fn from_the_start(request: HttpRequest) -> HttpRequest {
     if let Some(asked) = asked.as_object_mut() {
         asked.remove(START);
     }
-    with_body(request, &asked)
-}
-
-/// The same range with a page of one item.
-pub(super) fn of_one_item(request: HttpRequest) -> HttpRequest {
-    let mut asked = parsed(request::body(&request));
-    asked["Limit"] = json!(1);
     with_body(request, &asked)
 }
 

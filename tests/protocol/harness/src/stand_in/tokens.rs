@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use dynoxide::DynoxideError;
 use serde::Deserialize;
 
-use crate::digest::Digest;
+use super::digest::Digest;
 
 /// How long DynamoDB remembers a token.
 const WINDOW: Duration = Duration::from_mins(10);

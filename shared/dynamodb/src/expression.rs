@@ -1,8 +1,8 @@
 //! Expressions of conditions and updates, with placeholders for every name and value.
 
-use crate::attributes::number;
-use crate::plan::{Edit, Test};
+use crate::item::to_sdk;
 use aws_sdk_dynamodb::types::AttributeValue;
+use registrar_store::table::{Edit, Test, Value};
 use std::collections::HashMap;
 use std::fmt::Write as _;
 
@@ -11,7 +11,7 @@ type Values = Option<HashMap<String, AttributeValue>>;
 
 /// Placeholders of one action.
 #[derive(Default)]
-pub(super) struct Expressions {
+pub(crate) struct Expressions {
     names: HashMap<String, String>,
     values: HashMap<String, AttributeValue>,
 }
@@ -23,20 +23,20 @@ impl Expressions {
         placeholder
     }
 
-    fn value(&mut self, value: AttributeValue) -> String {
+    fn value(&mut self, value: &Value<'_>) -> String {
         let placeholder = format!(":v{}", self.values.len());
-        self.values.insert(placeholder.clone(), value);
+        self.values.insert(placeholder.clone(), to_sdk(value));
         placeholder
     }
 
     /// All tests joined; `None` without any.
-    pub(super) fn condition<'a>(&mut self, tests: impl Iterator<Item = &'a Test>) -> Option<String> {
+    pub(crate) fn condition<'a>(&mut self, tests: impl Iterator<Item = &'a Test>) -> Option<String> {
         let terms: Vec<String> = tests.map(|test| self.term(test)).collect();
         (!terms.is_empty()).then(|| terms.join(" AND "))
     }
 
     /// A condition that holds for every item.
-    pub(super) fn always(&mut self) -> String {
+    pub(crate) fn always(&mut self) -> String {
         let pk = self.name("pk");
         format!("attribute_exists({pk}) OR attribute_not_exists({pk})")
     }
@@ -45,11 +45,11 @@ impl Expressions {
         match test {
             Test::Absent => format!("attribute_not_exists({})", self.name("pk")),
             Test::Is(name, value) => {
-                let (name, value) = (self.name(name), self.value(value.clone()));
+                let (name, value) = (self.name(name), self.value(value));
                 format!("{name} = {value}")
             }
             Test::Counts(name, 0) => {
-                let (name, zero) = (self.name(name), self.value(number(0)));
+                let (name, zero) = (self.name(name), self.value(&Value::Number(0)));
                 format!("(attribute_not_exists({name}) OR {name} = {zero})")
             }
             Test::Counts(name, count) => self.comparison(name, "=", *count),
@@ -58,27 +58,32 @@ impl Expressions {
                 let below = self.comparison(name, "<", *bound);
                 format!("attribute_exists({pk}) AND (attribute_not_exists(#{name}) OR {below})")
             }
+            Test::NotReached(name, bound) => {
+                format!("(attribute_not_exists(#{name}) OR {})", self.comparison(name, "<", *bound))
+            }
             Test::Above(name, bound) => self.comparison(name, ">", *bound),
             Test::Unset(name) => {
                 let (pk, name) = (self.name("pk"), self.name(name));
-                let no = self.value(AttributeValue::Bool(false));
+                let no = self.value(&Value::Flag(false));
                 format!("attribute_exists({pk}) AND (attribute_not_exists({name}) OR {name} = {no})")
             }
         }
     }
 
     fn comparison(&mut self, name: &str, operator: &str, bound: u64) -> String {
-        let (name, value) = (self.name(name), self.value(number(bound)));
+        let (name, value) = (self.name(name), self.value(&Value::Number(bound.into())));
         format!("{name} {operator} {value}")
     }
 
     /// `SET …, ADD …, REMOVE …`.
-    pub(super) fn update(&mut self, edits: Vec<Edit>) -> String {
+    pub(crate) fn update(&mut self, edits: &[Edit]) -> String {
         let (mut set, mut add, mut remove) = (Vec::new(), Vec::new(), Vec::new());
         for edit in edits {
             match edit {
                 Edit::Set(name, value) => set.push(format!("{} = {}", self.name(name), self.value(value))),
-                Edit::Add(name, count) => add.push(format!("{} {}", self.name(name), self.value(number(count)))),
+                Edit::Add(name, count) => {
+                    add.push(format!("{} {}", self.name(name), self.value(&Value::Number((*count).into()))));
+                }
                 Edit::Remove(name) => remove.push(self.name(name)),
             }
         }
@@ -91,7 +96,7 @@ impl Expressions {
         update
     }
 
-    pub(super) fn finish(self) -> (Names, Values) {
+    pub(crate) fn finish(self) -> (Names, Values) {
         let Self { names, values } = self;
         ((!names.is_empty()).then_some(names), (!values.is_empty()).then_some(values))
     }
@@ -104,8 +109,9 @@ mod tests {
     #[test]
     fn updates_name_each_verb_once() {
         let mut expressions = Expressions::default();
-        let edits = vec![Edit::Set("a", number(1)), Edit::Add("b", -2), Edit::Remove("c"), Edit::Set("d", number(3))];
-        assert_eq!(expressions.update(edits), "SET #a = :v0, #d = :v2 ADD #b :v1 REMOVE #c");
+        let edits =
+            [Edit::Set("a", Value::Number(1)), Edit::Add("b", -2), Edit::Remove("c"), Edit::Set("d", Value::Number(3))];
+        assert_eq!(expressions.update(&edits), "SET #a = :v0, #d = :v2 ADD #b :v1 REMOVE #c");
     }
 
     #[test]

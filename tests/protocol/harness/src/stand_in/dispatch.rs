@@ -5,16 +5,7 @@ use dynoxide::{Database, DynoxideError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::tokens::{Tokens, Transaction};
-
-/// The operations that a read-only folder refuses. A table is created only in a database that has none.
-const WRITES: [&str; 7] =
-    ["BatchWriteItem", "DeleteItem", "DeleteTable", "PutItem", "TransactWriteItems", "UpdateItem", "UpdateTable"];
-
-/// Whether `operation` changes anything.
-pub(crate) fn is_write(operation: &str) -> bool {
-    WRITES.contains(&operation)
-}
+use super::tokens::{Tokens, Transaction};
 
 type Outcome = Result<Vec<u8>, DynoxideError>;
 

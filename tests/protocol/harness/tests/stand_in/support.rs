@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 use std::fmt::Display;
 
-use aws_credential_types::Credentials;
 use aws_sdk_dynamodb::Client;
+use aws_sdk_dynamodb::config::Credentials;
 use aws_sdk_dynamodb::config::retry::RetryConfig;
 use aws_sdk_dynamodb::config::{BehaviorVersion, Region};
 use aws_sdk_dynamodb::error::ProvideErrorMetadata as _;
@@ -14,27 +14,27 @@ use aws_sdk_dynamodb::types::{
     AttributeDefinition, AttributeValue, BillingMode, CancellationReason, ConditionCheck, Delete, KeySchemaElement,
     KeyType, Put, ReturnValuesOnConditionCheckFailure, ScalarAttributeType, TransactWriteItem, Update,
 };
-use registrar_embedded::Embedded;
+use registrar_harness::stand_in;
 
 pub(crate) const TABLE: &str = "registry";
 
 pub(crate) type Item = HashMap<String, AttributeValue>;
 
-pub(crate) fn client_of(embedded: &Embedded) -> Client {
+fn new_client() -> Client {
     let config = aws_sdk_dynamodb::Config::builder()
         .behavior_version(BehaviorVersion::v2026_01_12())
         .region(Region::new("us-east-1"))
         .credentials_provider(Credentials::new("key", "secret", None, None, "test"))
         .endpoint_url("http://embedded.invalid")
         .retry_config(RetryConfig::disabled())
-        .http_client(embedded.http_client())
+        .http_client(stand_in())
         .build();
     Client::from_conf(config)
 }
 
 /// A client of an empty table in memory, keyed `pk` and `sk`, both strings.
 pub(crate) async fn table() -> Client {
-    let client = client_of(&Embedded::in_memory().unwrap());
+    let client = new_client();
     create_table(&client).await;
     client
 }

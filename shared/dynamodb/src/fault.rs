@@ -1,19 +1,9 @@
 //! The meaning of a failed call.
 
-use crate::StoreError;
-use aws_sdk_dynamodb::error::{DisplayErrorContext, ProvideErrorMetadata, SdkError};
+use aws_sdk_dynamodb::error::{BuildError, DisplayErrorContext, ProvideErrorMetadata, SdkError};
+use registrar_store::StoreError;
+use registrar_store::table::Fault;
 use std::error::Error;
-
-/// Why one attempt at a call failed, and whether it is worth another.
-#[derive(Debug)]
-pub(crate) enum Fault {
-    /// The table is throttled or busy, or answers in part. The call had no effect, and is sent again.
-    Busy(String),
-    /// The answer was lost, so the call may have had its effect. The same call is sent again.
-    Lost(String),
-    /// Another attempt would fail as well.
-    Final(StoreError),
-}
 
 /// An earlier attempt at a transaction is still at work.
 const IN_PROGRESS: &str = "TransactionInProgressException";
@@ -40,24 +30,6 @@ const REFUSED: [&str; 8] = [
     "UnrecognizedClientException",
 ];
 
-/// The code of an embedded table whose disk is full, read-only or broken (`registrar_embedded`).
-const DISK: &str = "StorageException";
-
-impl From<StoreError> for Fault {
-    fn from(error: StoreError) -> Self {
-        Self::Final(error)
-    }
-}
-
-impl<E> From<SdkError<E>> for Fault
-where
-    E: ProvideErrorMetadata + Error + 'static,
-{
-    fn from(error: SdkError<E>) -> Self {
-        classify(&error)
-    }
-}
-
 /// Whether a write was refused because its condition did not hold.
 pub(crate) fn is_condition_failure<E: ProvideErrorMetadata>(error: &SdkError<E>) -> bool {
     error.as_service_error().and_then(ProvideErrorMetadata::code) == Some("ConditionalCheckFailedException")
@@ -74,9 +46,6 @@ where
         }
         SdkError::ServiceError(service) => {
             let code = service.err().code().unwrap_or_default();
-            if code == DISK {
-                return Fault::Final(StoreError::Disk(service.err().message().unwrap_or_default().to_owned()));
-            }
             // Not the whole answer: the log has one line for it.
             let detail = format!("{code}: {}", service.err().message().unwrap_or("no message"));
             if service.raw().status().is_server_error() || code == IN_PROGRESS {
@@ -86,10 +55,21 @@ where
             } else if REFUSED.contains(&code) {
                 Fault::Final(StoreError::Refused(detail))
             } else {
-                Fault::Final(StoreError::Broken(detail))
+                invalid(detail)
             }
         }
         // Construction: no credentials or region, or a request that the SDK cannot build.
         _ => Fault::Final(StoreError::Refused(DisplayErrorContext(error).to_string())),
     }
+}
+
+/// A request that DynamoDB finds invalid. Only DynamoDB knows how large an item is after an update.
+pub(crate) fn invalid(message: String) -> Fault {
+    let too_large = message.contains("exceeded the maximum allowed size");
+    Fault::Final(if too_large { StoreError::TooLarge(message) } else { StoreError::Broken(message) })
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "the form that `map_err` takes")]
+pub(crate) fn unbuildable(error: BuildError) -> Fault {
+    Fault::Final(StoreError::Broken(error.to_string()))
 }

@@ -1,0 +1,45 @@
+//! `CreateTable` and `DescribeTable`.
+
+use crate::DynamoDb;
+use crate::fault::{classify, unbuildable};
+use crate::item::{PK, SK};
+use aws_sdk_dynamodb::error::SdkError;
+use aws_sdk_dynamodb::operation::create_table::CreateTableError;
+use aws_sdk_dynamodb::operation::describe_table::DescribeTableError;
+use aws_sdk_dynamodb::types::{
+    AttributeDefinition, BillingMode, KeySchemaElement, KeyType, ScalarAttributeType, TableStatus,
+};
+use registrar_store::table::Fault;
+
+impl DynamoDb {
+    /// With on-demand billing.
+    pub(crate) async fn create_table(&self) -> Result<(), Fault> {
+        let mut call = self.client.create_table().table_name(&self.table).billing_mode(BillingMode::PayPerRequest);
+        for (name, key_type) in [(PK, KeyType::Hash), (SK, KeyType::Range)] {
+            let key =
+                KeySchemaElement::builder().attribute_name(name).key_type(key_type).build().map_err(unbuildable)?;
+            let attribute = AttributeDefinition::builder().attribute_name(name).attribute_type(ScalarAttributeType::S);
+            call = call.key_schema(key).attribute_definitions(attribute.build().map_err(unbuildable)?);
+        }
+        match call.send().await {
+            Err(error) if !exists_already(&error) => Err(classify(&error)),
+            _ => Ok(()),
+        }
+    }
+
+    pub(crate) async fn check_active(&self) -> Result<(), Fault> {
+        match self.client.describe_table().table_name(&self.table).send().await {
+            Ok(answer) if answer.table().and_then(|table| table.table_status()) == Some(&TableStatus::Active) => Ok(()),
+            Ok(_) => Err(Fault::Busy("the table is still being created".to_owned())),
+            // DescribeTable may not know yet of a table that has just been made.
+            Err(error) if error.as_service_error().is_some_and(DescribeTableError::is_resource_not_found_exception) => {
+                Err(Fault::Busy("the table is not seen yet".to_owned()))
+            }
+            Err(error) => Err(classify(&error)),
+        }
+    }
+}
+
+fn exists_already(error: &SdkError<CreateTableError>) -> bool {
+    error.as_service_error().is_some_and(CreateTableError::is_resource_in_use_exception)
+}

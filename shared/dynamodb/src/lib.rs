@@ -1,0 +1,54 @@
+//! The table in DynamoDB, through the AWS SDK. Each call of [`Table`] is one request; the store makes all retries.
+
+mod connect;
+mod create;
+mod expression;
+mod fault;
+mod item;
+mod read;
+mod write;
+
+pub use connect::Connection;
+pub use item::from_sdk;
+
+use aws_sdk_dynamodb::Client;
+use registrar_store::table::{
+    Address, Call, Consistency, Found, Item, Outcome, Page, Range, Table, Transaction, Write,
+};
+use std::sync::Arc;
+
+/// A DynamoDB table. It keeps nothing of the table, because other processes write to it.
+#[derive(Clone, Debug)]
+pub struct DynamoDb {
+    client: Client,
+    table: String,
+}
+
+impl Table for DynamoDb {
+    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+        match addresses {
+            [only] => Box::pin(self.get_item(only, consistency)),
+            several => Box::pin(self.get_batch(several, consistency)),
+        }
+    }
+
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+        Box::pin(self.query(range, consistency))
+    }
+
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+        Box::pin(self.transact(transaction))
+    }
+
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+        Box::pin(self.write_item(write))
+    }
+
+    fn create(&self) -> Call<'_, ()> {
+        Box::pin(self.create_table())
+    }
+
+    fn ready(&self) -> Call<'_, ()> {
+        Box::pin(self.check_active())
+    }
+}

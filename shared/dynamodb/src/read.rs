@@ -1,0 +1,59 @@
+//! `GetItem`, `BatchGetItem` and `Query`.
+
+use crate::DynamoDb;
+use crate::fault::{classify, unbuildable};
+use crate::item::{address, from_sdk, key};
+use aws_sdk_dynamodb::types::{AttributeValue, KeysAndAttributes};
+use registrar_store::table::{Address, Consistency, Fault, Found, Page, Range};
+use std::collections::HashMap;
+
+impl DynamoDb {
+    pub(crate) async fn get_item(&self, address: &Address, consistency: Consistency) -> Result<Vec<Found>, Fault> {
+        let call = self.client.get_item().table_name(&self.table).set_key(Some(key(&address.pk, &address.sk)));
+        let answer = call.consistent_read(consistency == Consistency::Strong).send().await;
+        let item = answer.map_err(|error| classify(&error))?.item().map(from_sdk).transpose()?;
+        Ok(vec![item.map(|(_, item)| item).into()])
+    }
+
+    pub(crate) async fn get_batch(&self, addresses: &[Address], consistency: Consistency) -> Result<Vec<Found>, Fault> {
+        let request = KeysAndAttributes::builder()
+            .set_keys(Some(addresses.iter().map(|address| key(&address.pk, &address.sk)).collect()))
+            .consistent_read(consistency == Consistency::Strong)
+            .build()
+            .map_err(unbuildable)?;
+        let answer = self.client.batch_get_item().request_items(&self.table, request).send().await;
+        let answer = answer.map_err(|error| classify(&error))?;
+        let mut found = HashMap::new();
+        for item in answer.responses.unwrap_or_default().into_values().flatten() {
+            let (address, item) = from_sdk(&item)?;
+            found.insert(address, Found::Item(item));
+        }
+        for key in answer.unprocessed_keys.unwrap_or_default().into_values().flat_map(|rest| rest.keys) {
+            found.insert(address(&key)?, Found::Unread);
+        }
+        Ok(addresses.iter().map(|address| found.remove(address).unwrap_or(Found::Absent)).collect())
+    }
+
+    pub(crate) async fn query(&self, range: &Range, consistency: Consistency) -> Result<Page, Fault> {
+        let call = self
+            .client
+            .query()
+            .table_name(&self.table)
+            .consistent_read(consistency == Consistency::Strong)
+            .scan_index_forward(!range.backward)
+            .set_limit(range.limit.and_then(|limit| limit.try_into().ok()))
+            .set_exclusive_start_key(range.after.as_ref().map(|sk| key(&range.pk, sk)))
+            .expression_attribute_values(":pk", AttributeValue::S(range.pk.clone()));
+        // DynamoDB compares no key with an empty one.
+        let call = if range.prefix.is_empty() {
+            call.key_condition_expression("pk = :pk")
+        } else {
+            call.key_condition_expression("pk = :pk AND begins_with(sk, :sk)")
+                .expression_attribute_values(":sk", AttributeValue::S(range.prefix.clone()))
+        };
+        let answer = call.send().await.map_err(|error| classify(&error))?;
+        let items = answer.items().iter().map(|item| Ok(from_sdk(item)?.1)).collect::<Result<_, Fault>>()?;
+        let next = answer.last_evaluated_key().filter(|key| !key.is_empty()).map(address).transpose()?;
+        Ok(Page { items, next: next.map(|address| address.sk) })
+    }
+}

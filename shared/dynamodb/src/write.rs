@@ -1,0 +1,134 @@
+//! `TransactWriteItems`, `PutItem` and `UpdateItem`.
+
+use crate::DynamoDb;
+use crate::expression::Expressions;
+use crate::fault::{classify, invalid, is_condition_failure, unbuildable};
+use crate::item::{from_sdk, key, with_attributes};
+use aws_sdk_dynamodb::error::BuildError;
+use aws_sdk_dynamodb::operation::transact_write_items::TransactWriteItemsError;
+use aws_sdk_dynamodb::types::{
+    CancellationReason, ConditionCheck, Delete, Put, ReturnValue, TransactWriteItem, Update,
+};
+use registrar_store::StoreError;
+use registrar_store::table::{Change, Fault, Item, Outcome, Transaction, Write};
+
+impl DynamoDb {
+    pub(crate) async fn transact(&self, transaction: &Transaction) -> Result<Outcome, Fault> {
+        let actions = transaction.writes.iter().map(|write| self.action(write));
+        let actions = actions.collect::<Result<_, _>>().map_err(unbuildable)?;
+        // 32 digits, of the 36 characters that DynamoDB allows.
+        let call = self.client.transact_write_items().client_request_token(format!("{:032x}", transaction.token));
+        let Err(error) = call.set_transact_items(Some(actions)).send().await else { return Ok(Outcome::Committed) };
+        match error.as_service_error() {
+            Some(TransactWriteItemsError::TransactionCanceledException(why)) => cancelled(why.cancellation_reasons()),
+            _ => Err(classify(&error)),
+        }
+    }
+
+    pub(crate) async fn write_item(&self, write: &Write) -> Result<Option<Item>, Fault> {
+        let action = self.action(write).map_err(unbuildable)?;
+        match (action.put, action.update) {
+            (Some(put), _) => Ok(if self.put_item(put).await? { write.applied_to(None)? } else { None }),
+            (_, Some(update)) => self.update_item(update).await,
+            _ => Err(StoreError::Broken(format!("{:?} needs a transaction", write.change)).into()),
+        }
+    }
+
+    /// Returns whether the condition held.
+    async fn put_item(&self, put: Put) -> Result<bool, Fault> {
+        let call = self
+            .client
+            .put_item()
+            .table_name(put.table_name)
+            .set_item(Some(put.item))
+            .set_condition_expression(put.condition_expression)
+            .set_expression_attribute_names(put.expression_attribute_names)
+            .set_expression_attribute_values(put.expression_attribute_values);
+        match call.send().await {
+            Err(error) if !is_condition_failure(&error) => Err(classify(&error)),
+            answer => Ok(answer.is_ok()),
+        }
+    }
+
+    async fn update_item(&self, update: Update) -> Result<Option<Item>, Fault> {
+        let call = self
+            .client
+            .update_item()
+            .table_name(update.table_name)
+            .set_key(Some(update.key))
+            .update_expression(update.update_expression)
+            .set_condition_expression(update.condition_expression)
+            .set_expression_attribute_names(update.expression_attribute_names)
+            .set_expression_attribute_values(update.expression_attribute_values);
+        match call.return_values(ReturnValue::AllNew).send().await {
+            Ok(answer) => Ok(Some(from_sdk(&answer.attributes.unwrap_or_default())?.1)),
+            Err(error) if is_condition_failure(&error) => Ok(None),
+            Err(error) => Err(classify(&error)),
+        }
+    }
+
+    fn action(&self, write: &Write) -> Result<TransactWriteItem, BuildError> {
+        let mut expressions = Expressions::default();
+        // A check must have a condition, also if a test has left out its only guard.
+        let is_check = matches!(write.change, Change::Check);
+        let condition = expressions.condition(write.tests.iter()).or_else(|| is_check.then(|| expressions.always()));
+        let update = if let Change::Update(edits) = &write.change { Some(expressions.update(edits)) } else { None };
+        let (names, values) = expressions.finish();
+        let (key, action) = (key(&write.address.pk, &write.address.sk), TransactWriteItem::builder());
+        let action = match &write.change {
+            Change::Check => action.condition_check(
+                ConditionCheck::builder()
+                    .table_name(&self.table)
+                    .set_key(Some(key))
+                    .set_condition_expression(condition)
+                    .set_expression_attribute_names(names)
+                    .set_expression_attribute_values(values)
+                    .build()?,
+            ),
+            Change::Put(attributes) => action.put(
+                Put::builder()
+                    .table_name(&self.table)
+                    .set_item(Some(with_attributes(key, attributes)))
+                    .set_condition_expression(condition)
+                    .set_expression_attribute_names(names)
+                    .set_expression_attribute_values(values)
+                    .build()?,
+            ),
+            Change::Update(_) => action.update(
+                Update::builder()
+                    .table_name(&self.table)
+                    .set_key(Some(key))
+                    .set_update_expression(update)
+                    .set_condition_expression(condition)
+                    .set_expression_attribute_names(names)
+                    .set_expression_attribute_values(values)
+                    .build()?,
+            ),
+            Change::Delete => action.delete(
+                Delete::builder()
+                    .table_name(&self.table)
+                    .set_key(Some(key))
+                    .set_condition_expression(condition)
+                    .set_expression_attribute_names(names)
+                    .set_expression_attribute_values(values)
+                    .build()?,
+            ),
+        };
+        Ok(action.build())
+    }
+}
+
+fn cancelled(reasons: &[CancellationReason]) -> Result<Outcome, Fault> {
+    let codes: Vec<&str> = reasons.iter().filter_map(CancellationReason::code).collect();
+    if codes.contains(&"ConditionalCheckFailed") {
+        return Ok(Outcome::Overtaken);
+    }
+    let why = format!("transaction cancelled: {}", codes.join(", "));
+    if codes.contains(&"ItemCollectionSizeLimitExceeded") {
+        return Err(StoreError::TooLarge(why).into());
+    }
+    if codes.contains(&"ValidationError") {
+        return Err(invalid(reasons.iter().filter_map(CancellationReason::message).collect::<Vec<_>>().join("; ")));
+    }
+    Err(Fault::Busy(why))
+}

@@ -1,0 +1,185 @@
+//! What a process remembers of a table that only it writes to, and the rules that keep that true.
+
+use crate::lock;
+use registrar_store::table::{Address, Change, Item, Range, Write};
+use registrar_store::{ByteCache, Equivalent};
+use smallvec::SmallVec;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Mutex;
+
+/// Partitions share this many gates. A write keeps the other partitions of its gate from being filled, but not from being found.
+const GATES: usize = 4_096;
+/// A larger item would push out many small ones, and is read from the table almost as fast.
+const LARGEST_ITEM: usize = 64 << 10;
+
+/// The rules by name, so that the explorer of races can leave each out and see a stale answer (`docs/EMBEDDED.md`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CacheRule {
+    /// The keys of a plan are removed before its commit.
+    RemoveKeys,
+    /// So are the ranges that contain them.
+    RemoveRanges,
+    /// From then until the commit has ended, they are not filled.
+    Bar,
+    /// A fill is dropped if a commit has ended since its read began.
+    Generation,
+}
+
+impl CacheRule {
+    /// All of them.
+    pub const ALL: [Self; 4] = [Self::RemoveKeys, Self::RemoveRanges, Self::Bar, Self::Generation];
+}
+
+/// Items, absences, and the first items of ranges.
+#[derive(Debug)]
+pub struct ItemCache {
+    answers: ByteCache<KeptQuestion, Option<Item>>,
+    gates: Box<[Mutex<Gate>]>,
+    dropped: Option<CacheRule>,
+}
+
+/// Decides whether answers about some partitions may be filled in. Fills and removals hold its lock; hits do not.
+#[derive(Debug, Default)]
+struct Gate {
+    /// How many writes have ended.
+    generation: u64,
+    /// How many writes are under way.
+    bars: u32,
+}
+
+/// The generation under which a read began.
+#[derive(Clone, Copy)]
+pub(crate) struct Generation(u64);
+
+/// A read whose answer is one item or none.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) struct Question<'a> {
+    kind: Kind,
+    pk: &'a [u8],
+    /// The sort key, or the prefix of the range.
+    sk: &'a [u8],
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Kind {
+    Item,
+    First,
+    Last,
+}
+
+impl<'a> Question<'a> {
+    pub(crate) fn item(address: &'a Address) -> Self {
+        Self { kind: Kind::Item, pk: address.pk.as_bytes(), sk: address.sk.as_bytes() }
+    }
+
+    /// `None` unless the range is read for its first item, and is one of those that [`Question::ranges_with`] finds.
+    pub(crate) fn first_of(range: &'a Range) -> Option<Self> {
+        let is_kept = range.limit == Some(1) && range.after.is_none() && range.prefix.ends_with('#');
+        let kind = if range.backward { Kind::Last } else { Kind::First };
+        is_kept.then_some(Self { kind, pk: range.pk.as_bytes(), sk: range.prefix.as_bytes() })
+    }
+
+    fn ranges_with(Address { pk, sk }: &'a Address) -> impl Iterator<Item = Self> {
+        sk.match_indices('#').flat_map(|(at, _)| {
+            [Kind::First, Kind::Last].map(|kind| Self { kind, pk: pk.as_bytes(), sk: &sk.as_bytes()[..=at] })
+        })
+    }
+}
+
+/// A [`Question`] with its own keys. Short ones are in place, which saves a hit one read of distant memory.
+#[derive(PartialEq, Eq)]
+struct KeptQuestion {
+    kind: Kind,
+    keys: SmallVec<[u8; 64]>,
+    pk_bytes: usize,
+}
+
+impl KeptQuestion {
+    fn borrowed(&self) -> Question<'_> {
+        let (pk, sk) = self.keys.split_at(self.pk_bytes);
+        Question { kind: self.kind, pk, sk }
+    }
+}
+
+impl Hash for KeptQuestion {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.borrowed().hash(state);
+    }
+}
+
+impl Equivalent<KeptQuestion> for Question<'_> {
+    fn equivalent(&self, kept: &KeptQuestion) -> bool {
+        *self == kept.borrowed()
+    }
+}
+
+impl ItemCache {
+    /// An empty cache of up to this many bytes.
+    pub fn new(bytes: usize) -> Self {
+        Self { answers: ByteCache::new(bytes), gates: (0..GATES).map(|_| Mutex::default()).collect(), dropped: None }
+    }
+
+    /// The same cache without a rule. Only for tests that show the purpose of each.
+    #[must_use]
+    pub fn without(self, dropped: Option<CacheRule>) -> Self {
+        Self { dropped, ..self }
+    }
+
+    /// The answer; or, if the table has to be asked, the generation for the fill.
+    pub(crate) fn get(&self, question: Question<'_>) -> Result<Option<Item>, Generation> {
+        self.answers.get(&question).ok_or_else(|| Generation(lock(self.gate(question.pk)).generation))
+    }
+
+    /// Keeps what the table has answered, unless a write may have made it untrue.
+    pub(crate) fn fill(&self, Question { kind, pk, sk }: Question<'_>, read_under: Generation, answer: Option<Item>) {
+        let bytes = pk.len() + sk.len() + answer.as_ref().map_or(0, Item::memory);
+        let gate = lock(self.gate(pk));
+        let is_barred = gate.bars > 0 && self.obeys(CacheRule::Bar);
+        let has_moved = gate.generation != read_under.0 && self.obeys(CacheRule::Generation);
+        if !is_barred && !has_moved && bytes <= LARGEST_ITEM {
+            self.answers.insert(
+                KeptQuestion { kind, keys: [pk, sk].concat().into(), pk_bytes: pk.len() },
+                answer,
+                bytes,
+            );
+        }
+    }
+
+    /// Before a commit: removes what the writes may change, and bars it from being filled.
+    pub(crate) fn bar(&self, writes: &[Write]) {
+        for address in changed(writes) {
+            let mut gate = lock(self.gate(address.pk.as_bytes()));
+            gate.bars += 1;
+            if self.obeys(CacheRule::RemoveKeys) {
+                self.answers.remove(&Question::item(address));
+            }
+            if self.obeys(CacheRule::RemoveRanges) {
+                Question::ranges_with(address).for_each(|range| self.answers.remove(&range));
+            }
+        }
+    }
+
+    /// After the commit, whatever its verdict: allows fills by reads that begin from now on.
+    pub(crate) fn allow(&self, writes: &[Write]) {
+        for address in changed(writes) {
+            let mut gate = lock(self.gate(address.pk.as_bytes()));
+            gate.bars -= 1;
+            gate.generation += 1;
+        }
+    }
+
+    /// The hasher has no random seed, so that a schedule of the explorer repeats.
+    fn gate(&self, pk: &[u8]) -> &Mutex<Gate> {
+        let mut hasher = DefaultHasher::new();
+        hasher.write(pk);
+        &self.gates[usize::try_from(hasher.finish() % GATES as u64).unwrap_or_default()]
+    }
+
+    fn obeys(&self, rule: CacheRule) -> bool {
+        self.dropped != Some(rule)
+    }
+}
+
+fn changed(writes: &[Write]) -> impl Iterator<Item = &Address> {
+    writes.iter().filter(|write| !matches!(write.change, Change::Check)).map(|write| &write.address)
+}

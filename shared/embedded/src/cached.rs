@@ -1,0 +1,110 @@
+//! A table behind an [`ItemCache`].
+
+use crate::cache::{ItemCache, Question};
+use registrar_store::table::{
+    Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Table, Transaction, Write,
+};
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll, ready};
+use tokio::runtime::Handle;
+
+/// Answers from the cache what it can, and is as consistent as the table. Every write to the table must pass this cache.
+#[derive(Clone, Debug)]
+pub struct Cached {
+    /// An embedded table.
+    pub table: Arc<dyn Table>,
+    /// What is remembered of it.
+    pub cache: Arc<ItemCache>,
+}
+
+impl Cached {
+    async fn items(&self, addresses: &[Address]) -> Result<Vec<Found>, Fault> {
+        let (mut found, mut missed) = (Vec::with_capacity(addresses.len()), Vec::new());
+        for (at, address) in addresses.iter().enumerate() {
+            let kept = self.cache.get(Question::item(address)).inspect_err(|&generation| missed.push((at, generation)));
+            found.push(kept.map_or(Found::Unread, Found::from));
+        }
+        if missed.is_empty() {
+            return Ok(found);
+        }
+        let rest: Vec<Address> = missed.iter().map(|&(at, _)| addresses[at].clone()).collect();
+        let read = self.table.read(&rest, Consistency::Strong).await?;
+        for ((at, generation), read) in missed.into_iter().zip(read).filter(|(_, read)| *read != Found::Unread) {
+            self.cache.fill(Question::item(&addresses[at]), generation, read.clone().into_item());
+            found[at] = read;
+        }
+        Ok(found)
+    }
+
+    async fn page(&self, range: &Range) -> Result<Page, Fault> {
+        let read = || self.table.range(range, Consistency::Strong);
+        let Some(question) = Question::first_of(range) else { return read().await };
+        let generation = match self.cache.get(question) {
+            Ok(None) => return Ok(Page::default()),
+            Ok(Some(first)) => return Ok(Page { next: Some(first.sort_key().to_owned()), items: vec![first] }),
+            Err(generation) => generation,
+        };
+        let page = read().await?;
+        if !page.items.is_empty() || page.next.is_none() {
+            self.cache.fill(question, generation, page.items.first().cloned());
+        }
+        Ok(page)
+    }
+
+    async fn barred<T>(&self, writes: &[Write], call: Call<'_, T>) -> Result<T, Fault> {
+        self.cache.bar(writes);
+        let verdict = call.await;
+        self.cache.allow(writes);
+        verdict
+    }
+}
+
+impl Table for Cached {
+    fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
+        Box::pin(self.items(addresses))
+    }
+
+    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {
+        Box::pin(self.page(range))
+    }
+
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+        let (this, transaction) = (self.clone(), Arc::clone(transaction));
+        to_its_end(async move { this.barred(&transaction.writes, this.table.commit(&transaction)).await })
+    }
+
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+        let (this, write) = (self.clone(), Arc::clone(write));
+        to_its_end(async move { this.barred(std::slice::from_ref(&write), this.table.update(&write)).await })
+    }
+}
+
+/// A request is dropped when its client leaves or its time is over, but the writer still commits its plan. The bar has to last
+/// until then, so a write that has begun goes on as a task of its own. Without a runtime the bar stays, which is safe.
+fn to_its_end<T: Send + 'static>(write: impl Future<Output = Result<T, Fault>> + Send + 'static) -> Call<'static, T> {
+    Box::pin(async { Begun(Some(Box::pin(write))).await })
+}
+
+struct Begun<T: Send + 'static>(Option<Call<'static, T>>);
+
+impl<T: Send> Future for Begun<T> {
+    type Output = Result<T, Fault>;
+
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
+        let Some(write) = &mut self.0 else { return Poll::Pending };
+        let verdict = ready!(write.as_mut().poll(context));
+        self.0 = None;
+        Poll::Ready(verdict)
+    }
+}
+
+impl<T: Send> Drop for Begun<T> {
+    fn drop(&mut self) {
+        if let Some(write) = self.0.take()
+            && let Ok(runtime) = Handle::try_current()
+        {
+            runtime.spawn(write);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! The table in a folder: one writer, and readers beside it.
+
+use crate::data_dir::{DataDir, Format};
+use crate::group::Decided;
+use crate::readers::Readers;
+use crate::writer::{self, Plan, Writer};
+use crate::{OpenError, disk, sql, takeover};
+use registrar_store::StoreError;
+use registrar_store::table::{
+    Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Table, Transaction, Write, limits,
+};
+use std::path::Path;
+use std::sync::Arc;
+use tokio::sync::Semaphore;
+
+/// This much of a range is read on the thread of the request: a few hundred keys, in less than a millisecond.
+const SHORT_RANGE_BYTES: usize = 16 << 10;
+/// How many longer ranges are read at a time, on other threads.
+const LONG_RANGES: usize = 2;
+
+/// The table in a data folder. Calls need a tokio runtime.
+///
+/// Fields are dropped in this order. So the writer closes the database last, which removes its log, and then the lock is released.
+#[derive(Debug)]
+pub struct Folder {
+    readers: Arc<Readers>,
+    long_ranges: Arc<Semaphore>,
+    /// `None` if the folder is read-only.
+    writer: Option<Writer>,
+    _dir: DataDir,
+}
+
+impl Folder {
+    /// Opens the table in `dir`. Makes the folder and an empty table if they are missing, and takes over a folder of registrar
+    /// 0.1.0. A folder that this process may only read is opened as it is ([`Folder::is_read_only`]).
+    ///
+    /// # Errors
+    /// One line that says what is wrong and where: the folder cannot be used, another process holds it, its format is newer
+    /// than this program, or its file is not a database.
+    pub fn open(dir: &Path) -> Result<Self, OpenError> {
+        let dir = DataDir::claim(dir)?;
+        if dir.format()? == Format::First {
+            takeover::take_over(&dir)?;
+        }
+        let file = dir.database();
+        let writer = (!dir.is_read_only()).then(|| start_writer(&dir)).transpose()?;
+        let readers = Readers::open(dir.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
+        Ok(Self { readers: Arc::new(readers), long_ranges: Arc::new(Semaphore::new(LONG_RANGES)), writer, _dir: dir })
+    }
+
+    /// Whether every write is refused, because the folder may only be read.
+    pub const fn is_read_only(&self) -> bool {
+        self.writer.is_none()
+    }
+
+    /// Every item, ordered by address.
+    pub fn items(&self) -> Result<Vec<(Address, Item)>, Fault> {
+        self.readers.with(sql::all)
+    }
+
+    async fn decide(&self, plan: Plan) -> Decided {
+        self.writer.as_ref().ok_or_else(|| StoreError::Disk(disk::READ_ONLY.to_owned()))?.decide(plan).await
+    }
+
+    async fn page(&self, range: &Range) -> Result<Page, Fault> {
+        let short = self.readers.with(|db| sql::page(db, range, SHORT_RANGE_BYTES))?;
+        if short.next.is_none() || Some(short.items.len()) == range.limit {
+            return Ok(short);
+        }
+        let place = Arc::clone(&self.long_ranges).acquire_owned().await;
+        let (readers, range) = (Arc::clone(&self.readers), range.clone());
+        let long = tokio::task::spawn_blocking(move || {
+            let _place = place;
+            readers.with(|db| sql::page(db, &range, limits::PAGE_BYTES))
+        });
+        long.await.map_err(|error| StoreError::Broken(format!("a long range was not read: {error}")))?
+    }
+}
+
+fn start_writer(dir: &DataDir) -> Result<Writer, OpenError> {
+    let file = dir.database();
+    // `SQLite` syncs the folder with the first commit to a log, which makes the names of both files durable.
+    let db = writer::open(&file).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
+    Writer::start(db).map_err(|error| OpenError::io(dir.path(), "start the writer", error))
+}
+
+impl Table for Folder {
+    fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
+        Box::pin(async { self.readers.with(|db| sql::read(db, addresses)) })
+    }
+
+    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {
+        Box::pin(self.page(range))
+    }
+
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+        Box::pin(async { Ok(self.decide(Plan::Transaction(Arc::clone(transaction))).await?.outcome()) })
+    }
+
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+        Box::pin(async { Ok(self.decide(Plan::Single(Arc::clone(write))).await?.item()) })
+    }
+}

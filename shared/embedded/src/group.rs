@@ -1,0 +1,127 @@
+//! Several plans in one transaction of `SQLite`, and so with one sync. Each plan has its own verdict.
+//!
+//! Events with a `step` are the moments at which `tests/durability` kills the process or fills the disk.
+
+use crate::disk::failure;
+use crate::sql;
+use registrar_store::StoreError;
+use registrar_store::table::{Change, Item, Outcome, Write};
+use rusqlite::Connection;
+
+/// What became of a plan.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    /// All writes were made. The last one left this item.
+    Written(Option<Item>),
+    /// A test failed.
+    Refused,
+}
+
+impl Verdict {
+    pub(crate) fn outcome(self) -> Outcome {
+        if self == Self::Refused { Outcome::Overtaken } else { Outcome::Committed }
+    }
+
+    pub(crate) fn item(self) -> Option<Item> {
+        if let Self::Written(item) = self { item } else { None }
+    }
+}
+
+pub(crate) type Decided = Result<Verdict, StoreError>;
+
+/// Decides the plans in order, and returns once they are durable. If the group fails, every plan gets its error, also one that
+/// was refused: the refusal may rest on a plan before it.
+pub(crate) fn commit(db: &Connection, plans: &[&[Write]]) -> Vec<Decided> {
+    try_commit(db, plans).unwrap_or_else(|error| {
+        if !db.is_autocommit()
+            && let Err(error) = sql::run(db, "ROLLBACK")
+        {
+            // The next group then fails to begin, and rolls back again.
+            tracing::error!(%error, "a failed group of writes could not be rolled back");
+        }
+        vec![Err(error); plans.len()]
+    })
+}
+
+fn try_commit(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, StoreError> {
+    let run = |statement| sql::run(db, statement).map_err(failure);
+    run("BEGIN IMMEDIATE")?;
+    tracing::trace!(step = "group begun", plans = plans.len());
+    let mut verdicts = Vec::with_capacity(plans.len());
+    for writes in plans {
+        run("SAVEPOINT plan")?;
+        let decided = decide(db, writes);
+        match decided {
+            // After some errors `SQLite` has rolled back the whole transaction. Later plans would commit one by one.
+            Err(error) if db.is_autocommit() => return Err(error),
+            Err(_) => run("ROLLBACK TO plan")?,
+            Ok(_) => {}
+        }
+        run("RELEASE plan")?;
+        verdicts.push(decided);
+        tracing::trace!(step = "plan decided");
+    }
+    run("COMMIT")?;
+    tracing::trace!(step = "group committed");
+    Ok(verdicts)
+}
+
+/// Asks all tests, then makes all writes.
+fn decide(db: &Connection, writes: &[Write]) -> Decided {
+    let mut before = Vec::with_capacity(writes.len());
+    for write in writes {
+        let is_blind = write.tests.is_empty() && !matches!(write.change, Change::Update(_));
+        let item = if is_blind { None } else { sql::get(db, &write.address).map_err(failure)? };
+        if !write.tests.iter().all(|test| test.holds(item.as_ref())) {
+            return Ok(Verdict::Refused);
+        }
+        before.push(item);
+    }
+    let mut after = None;
+    for (write, before) in writes.iter().zip(before).filter(|(write, _)| !matches!(write.change, Change::Check)) {
+        after = write.applied_to(before.as_ref())?;
+        sql::set(db, &write.address, after.as_ref()).map_err(failure)?;
+    }
+    Ok(Verdict::Written(after))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use registrar_store::table::{Address, Test, Value};
+
+    fn put(sk: &str, bytes: usize) -> Write {
+        let change = Change::Put(vec![("bd", Value::Binary(vec![0; bytes].into()))]);
+        Write { address: Address { pk: "p".into(), sk: sk.into() }, change, tests: vec![Test::Absent] }
+    }
+
+    /// Four plans. The second is refused because of the first, and `trouble` is for the second write of the third.
+    fn group_with(trouble: &str) -> (Vec<Option<Outcome>>, String) {
+        let db = Connection::open_in_memory().unwrap();
+        sql::create(&db).unwrap();
+        db.execute_batch(trouble).unwrap();
+        let plans =
+            [&[put("a", 1)][..], &[put("b", 1), put("a", 1)], &[put("c", 1), put("d", 300_000)], &[put("e", 1)]];
+        let outcomes = commit(&db, &plans).into_iter().map(|decided| decided.ok().map(Verdict::outcome)).collect();
+        assert!(commit(&db, &[&[put("z", 1)]])[0].is_ok(), "the next group is committed");
+        (outcomes, sql::all(&db).unwrap().into_iter().map(|(address, _)| address.sk).collect())
+    }
+
+    fn raise(how: &str) -> String {
+        format!("CREATE TRIGGER t BEFORE INSERT ON items WHEN new.sk = 'd' BEGIN SELECT RAISE({how}, 'no'); END")
+    }
+
+    #[test]
+    fn each_plan_has_its_own_verdict() {
+        let (yes, no) = (Some(Outcome::Committed), Some(Outcome::Overtaken));
+        assert_eq!(group_with(""), (vec![yes, no, yes, yes], "acdez".into()));
+        assert_eq!(group_with(&raise("ABORT")), (vec![yes, no, None, yes], "aez".into()));
+    }
+
+    #[test]
+    fn an_error_that_ends_the_transaction_fails_every_plan() {
+        for trouble in [&raise("ROLLBACK"), "PRAGMA max_page_count = 20"] {
+            assert_eq!(group_with(trouble), (vec![None; 4], "z".into()), "{trouble}");
+        }
+    }
+}

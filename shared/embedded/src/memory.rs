@@ -1,0 +1,53 @@
+//! The table in memory.
+
+use crate::disk::failure;
+use crate::group::{self, Decided};
+use crate::{OpenError, lock, sql};
+use registrar_store::StoreError;
+use registrar_store::table::{
+    Address, Call, Consistency, Found, Item, Outcome, Page, Range, Table, Transaction, Write, limits,
+};
+use rusqlite::Connection;
+use std::sync::{Arc, Mutex};
+
+/// A table that is gone with this value. It has the statements and verdicts of a [`Folder`](crate::Folder). There is no sync
+/// to wait for, so each call runs on the thread that makes it, one at a time.
+#[derive(Debug)]
+pub struct Memory(Mutex<Connection>);
+
+impl Memory {
+    /// An empty table.
+    pub fn new() -> Result<Self, OpenError> {
+        let failed = |error| OpenError::sqlite(None, &error);
+        let db = Connection::open_in_memory().map_err(failed)?;
+        sql::create(&db).map_err(failed)?;
+        Ok(Self(Mutex::new(db)))
+    }
+
+    /// Every item, ordered by address.
+    pub fn items(&self) -> Result<Vec<(Address, Item)>, StoreError> {
+        sql::all(&lock(&self.0)).map_err(failure)
+    }
+
+    fn decide(&self, writes: &[Write]) -> Decided {
+        group::commit(&lock(&self.0), &[writes]).remove(0)
+    }
+}
+
+impl Table for Memory {
+    fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
+        Box::pin(async { Ok(sql::read(&lock(&self.0), addresses).map_err(failure)?) })
+    }
+
+    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {
+        Box::pin(async { Ok(sql::page(&lock(&self.0), range, limits::PAGE_BYTES).map_err(failure)?) })
+    }
+
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+        Box::pin(async { Ok(self.decide(&transaction.writes)?.outcome()) })
+    }
+
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+        Box::pin(async { Ok(self.decide(std::slice::from_ref(write))?.item()) })
+    }
+}

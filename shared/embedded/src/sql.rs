@@ -1,0 +1,93 @@
+//! The one table of items, and its statements. Each is prepared once for a connection.
+
+use registrar_store::table::{Address, Found, Item, Page, Range, limits};
+use rusqlite::types::{ToSqlOutput, Type, ValueRef};
+use rusqlite::{Connection, Error, OptionalExtension, Result, Row};
+
+/// With row ids, the keys are an index apart from the items. So a search passes no large item, and new items are appended.
+/// `SQLite` compares texts by their bytes, as DynamoDB does.
+const CREATE: &str = "CREATE TABLE IF NOT EXISTS items (pk TEXT NOT NULL, sk TEXT NOT NULL, attributes BLOB NOT NULL, PRIMARY KEY (pk, sk))";
+const GET: &str = "SELECT attributes FROM items WHERE pk = ? AND sk = ?";
+const PUT: &str = "INSERT INTO items VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET attributes = ?3";
+const DELETE: &str = "DELETE FROM items WHERE pk = ? AND sk = ?";
+const FORWARD: &str = "SELECT attributes, sk FROM items WHERE pk = ? AND sk >= ? AND sk < ? ORDER BY sk";
+const BACKWARD: &str = "SELECT attributes, sk FROM items WHERE pk = ? AND sk >= ? AND sk < ? ORDER BY sk DESC";
+const ALL: &str = "SELECT attributes, sk, pk FROM items ORDER BY pk, sk";
+
+pub(crate) fn create(db: &Connection) -> Result<()> {
+    db.execute_batch(CREATE)
+}
+
+/// Runs a statement without parameters.
+pub(crate) fn run(db: &Connection, statement: &str) -> Result<()> {
+    db.prepare_cached(statement)?.execute(()).map(drop)
+}
+
+pub(crate) fn get(db: &Connection, Address { pk, sk }: &Address) -> Result<Option<Item>> {
+    db.prepare_cached(GET)?.query_row((pk, sk), |row| item(sk, row)).optional()
+}
+
+pub(crate) fn read(db: &Connection, addresses: &[Address]) -> Result<Vec<Found>> {
+    if let [only] = addresses {
+        return Ok(vec![get(db, only)?.into()]);
+    }
+    // One transaction takes the locks of the file once.
+    run(db, "BEGIN")?;
+    let found = addresses.iter().map(|address| get(db, address).map(Found::from)).collect();
+    let ended = if db.is_autocommit() { Ok(()) } else { run(db, "ROLLBACK") };
+    ended.and(found)
+}
+
+/// Puts an item, or deletes it.
+pub(crate) fn set(db: &Connection, Address { pk, sk }: &Address, item: Option<&Item>) -> Result<()> {
+    match item {
+        Some(item) => db.prepare_cached(PUT)?.execute((pk, sk, item.packed())).map(drop),
+        None => db.prepare_cached(DELETE)?.execute((pk, sk)).map(drop),
+    }
+}
+
+/// The first page of a range. It ends with the item that brings it to `most_bytes`.
+pub(crate) fn page(db: &Connection, range: &Range, most_bytes: usize) -> Result<Page> {
+    let (from, before) = bounds(range);
+    let text = |bytes| ToSqlOutput::Borrowed(ValueRef::Text(bytes));
+    let mut statement = db.prepare_cached(if range.backward { BACKWARD } else { FORWARD })?;
+    let mut rows = statement.query((&range.pk, text(&from), text(&before)))?;
+    let (mut items, mut bytes) = (Vec::new(), 0);
+    while let Some(row) = rows.next()? {
+        let sk = row.get_ref(1)?.as_str()?;
+        let item = item(sk, row)?;
+        bytes += limits::item_bytes(&range.pk, &item);
+        items.push(item);
+        if bytes >= most_bytes || Some(items.len()) == range.limit {
+            return Ok(Page { items, next: Some(sk.to_owned()) });
+        }
+    }
+    Ok(Page { items, next: None })
+}
+
+/// The lowest sort key of a range, and one above its highest. No text of UTF-8 has the byte 255.
+fn bounds(range: &Range) -> (Vec<u8>, Vec<u8>) {
+    let followed_by = |text: &str, byte| [text.as_bytes(), &[byte]].concat();
+    match &range.after {
+        None => (range.prefix.clone().into(), followed_by(&range.prefix, u8::MAX)),
+        Some(after) if range.backward => (range.prefix.clone().into(), after.clone().into()),
+        Some(after) => (followed_by(after, 0), followed_by(&range.prefix, u8::MAX)),
+    }
+}
+
+pub(crate) fn all(db: &Connection) -> Result<Vec<(Address, Item)>> {
+    let entry = |row: &Row<'_>| {
+        let address = Address { pk: row.get(2)?, sk: row.get(1)? };
+        item(&address.sk, row).map(|item| (address, item))
+    };
+    db.prepare(ALL)?.query_map((), entry)?.collect()
+}
+
+pub(crate) fn count(db: &Connection) -> Result<u64> {
+    db.query_row("SELECT count(*) FROM items", (), |row| row.get(0))
+}
+
+fn item(sk: &str, row: &Row<'_>) -> Result<Item> {
+    Item::unpack(sk, row.get_ref(0)?.as_blob()?)
+        .map_err(|error| Error::FromSqlConversionFailure(0, Type::Blob, error.into()))
+}

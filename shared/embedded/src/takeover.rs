@@ -1,0 +1,130 @@
+//! Taking over a folder of registrar 0.1.0, whose items are rows of DynamoDB's JSON.
+//!
+//! The old file is only read. The format file decides which of the two files counts, and changes last. So a takeover that stops at
+//! any step leaves a folder of 0.1.0, and the next start begins again.
+
+use crate::data_dir::DataDir;
+use crate::{OpenError, readers, sql};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use registrar_store::table::{Address, Item, Value};
+use rusqlite::Connection;
+use serde_json::Value as Json;
+use std::error::Error;
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+const COPY: &str = "items.new";
+const READ_ONLY: &str = "has the format of registrar 0.1.0 and is read-only; start `registrar serve` once with the right \
+    to write to it, or on a copy, to take it over";
+
+type Step<T> = Result<T, Box<dyn Error>>;
+
+pub(crate) fn take_over(dir: &DataDir) -> Result<(), OpenError> {
+    if dir.is_read_only() {
+        return Err(OpenError::unusable(dir.path(), READ_ONLY));
+    }
+    tracing::info!(folder = %dir.path().display(), "taking over the data of registrar 0.1.0");
+    let copy = dir.path().join(COPY);
+    let items = make_database(dir, &copy).map_err(|error| {
+        // On a full disk the old version needs the room. A copy that stays is removed by the next start.
+        let _ = remove(&copy);
+        OpenError::unusable(
+            dir.path(),
+            &format!("cannot be taken over, and is still a folder of registrar 0.1.0: {error}"),
+        )
+    })?;
+    dir.write_format()?;
+    tracing::info!(items, "taken over; registrar.db is no longer used");
+    Ok(())
+}
+
+/// Returns the number of items.
+fn make_database(dir: &DataDir, copy: &Path) -> Step<u64> {
+    remove(copy)?;
+    tracing::trace!(step = "takeover begun");
+    copy_items(dir, copy)?;
+    tracing::trace!(step = "items copied");
+    let items = check_items(dir, copy)?;
+    tracing::trace!(step = "items checked");
+    File::open(copy)?.sync_all()?;
+    tracing::trace!(step = "copy synced");
+    // After a way back to 0.1.0 the log of an earlier database may be there, and `SQLite` would apply it to this one.
+    remove(&dir.database().with_extension("db-wal"))?;
+    fs::rename(copy, dir.database())?;
+    tracing::trace!(step = "copy renamed");
+    dir.sync()?;
+    Ok(items)
+}
+
+fn copy_items(dir: &DataDir, copy: &Path) -> Step<()> {
+    let db = Connection::open(copy)?;
+    // An unfinished copy is thrown away, so it needs no journal.
+    db.execute_batch("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; BEGIN")?;
+    sql::create(&db)?;
+    each_old_item(dir, |address, item| {
+        sql::set(&db, address, Some(item))?;
+        tracing::trace!(step = "item copied");
+        Ok(())
+    })?;
+    Ok(sql::run(&db, "COMMIT")?)
+}
+
+/// Reads both files again, with new connections.
+fn check_items(dir: &DataDir, copy: &Path) -> Step<u64> {
+    let db = readers::open(&dir.uri(copy)?)?;
+    sql::run(&db, "BEGIN")?;
+    let mut items = 0;
+    each_old_item(dir, |address, item| {
+        items += 1;
+        let is_equal = sql::get(&db, address)?.as_ref() == Some(item);
+        if is_equal { Ok(()) } else { Err(format!("the copy of {address:?} differs").into()) }
+    })?;
+    let copies = sql::count(&db)?;
+    if copies == items { Ok(items) } else { Err(format!("{items} items have {copies} copies").into()) }
+}
+
+/// There is no file, or no table in it, if 0.1.0 was stopped during its first start.
+fn each_old_item(dir: &DataDir, mut visit: impl FnMut(&Address, &Item) -> Step<()>) -> Step<()> {
+    let file = dir.first_database();
+    if !file.try_exists()? {
+        return Ok(());
+    }
+    let db = readers::open(&dir.uri(&file)?)?;
+    if !db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'registrar'")?.exists(())? {
+        return Ok(());
+    }
+    let mut statement = db.prepare("SELECT rowid, item_json FROM registrar ORDER BY pk, sk")?;
+    let mut rows = statement.query(())?;
+    while let Some(row) = rows.next()? {
+        let (number, json): (i64, String) = row.try_into()?;
+        let (address, item) = old_item(&json).ok_or_else(|| format!("row {number} of registrar.db is no item"))?;
+        visit(&address, &item)?;
+    }
+    Ok(())
+}
+
+fn old_item(json: &str) -> Option<(Address, Item)> {
+    let mut members: serde_json::Map<String, Json> = serde_json::from_str(json).ok()?;
+    let mut key = |name| Some(members.remove(name)?["S"].as_str()?.to_owned());
+    let address = Address { pk: key("pk")?, sk: key("sk")? };
+    let attributes = members.iter().map(|(name, value)| Some((name.as_str(), old_value(value)?)));
+    let item = Item::new(&address.sk, attributes.collect::<Option<Vec<_>>>()?);
+    Some((address, item))
+}
+
+fn old_value(typed: &Json) -> Option<Value<'_>> {
+    let (kind, value) = typed.as_object()?.iter().next()?;
+    Some(match kind.as_str() {
+        "S" => Value::Text(value.as_str()?.into()),
+        "N" => Value::Number(value.as_str()?.parse().ok()?),
+        "B" => Value::Binary(STANDARD.decode(value.as_str()?).ok()?.into()),
+        "BOOL" => Value::Flag(value.as_bool()?),
+        _ => return None,
+    })
+}
+
+fn remove(file: &Path) -> io::Result<()> {
+    fs::remove_file(file).or_else(|error| if error.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(error) })
+}

@@ -1,0 +1,138 @@
+//! The one thread that writes to a folder. It commits all plans that wait as one group.
+
+use crate::group::{self, Decided};
+use crate::sql;
+use registrar_store::StoreError;
+use registrar_store::table::{Transaction, Write, limits};
+use rusqlite::Connection;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::mpsc::{self, Receiver, Sender};
+use std::thread::{self, JoinHandle};
+use tokio::sync::oneshot;
+
+/// The first plan of a group waits for all others. So a group ends with the plan that brings it to one of these bounds.
+const GROUP_PLANS: usize = 128;
+const GROUP_BYTES: usize = 4 << 20;
+
+/// `FULL` syncs the log at each commit, and `fullfsync` makes that a real sync on macOS. Savepoints stay in memory, so that
+/// no other folder is needed. The log is copied into the database when it has 4,000 pages of 4 KB.
+const SETTINGS: &str = "
+    PRAGMA journal_mode = WAL;
+    PRAGMA synchronous = FULL;
+    PRAGMA fullfsync = ON;
+    PRAGMA temp_store = MEMORY;
+    PRAGMA cache_size = -8000;
+    PRAGMA wal_autocheckpoint = 4000;
+    PRAGMA journal_size_limit = 33554432;
+";
+
+/// Writes with one verdict.
+#[derive(Debug)]
+pub(crate) enum Plan {
+    Transaction(Arc<Transaction>),
+    Single(Arc<Write>),
+}
+
+impl Plan {
+    fn writes(&self) -> &[Write] {
+        match self {
+            Self::Transaction(transaction) => &transaction.writes,
+            Self::Single(write) => std::slice::from_ref(write),
+        }
+    }
+}
+
+type Job = (Plan, oneshot::Sender<Decided>);
+
+/// The queue of the thread. Fields are dropped in this order: the queue closes, and the thread commits the rest and ends.
+#[derive(Debug)]
+pub(crate) struct Writer {
+    queue: Sender<Job>,
+    _thread: Joined,
+}
+
+#[derive(Debug)]
+struct Joined(Option<JoinHandle<()>>);
+
+impl Drop for Joined {
+    fn drop(&mut self) {
+        if self.0.take().is_some_and(|thread| thread.join().is_err()) {
+            tracing::error!("the writer of the data folder has panicked");
+        }
+    }
+}
+
+/// Opens a database for the writer, and makes it if it is missing.
+pub(crate) fn open(file: &Path) -> rusqlite::Result<Connection> {
+    let db = Connection::open(file)?;
+    db.execute_batch(SETTINGS)?;
+    sql::create(&db)?;
+    Ok(db)
+}
+
+impl Writer {
+    pub(crate) fn start(db: Connection) -> std::io::Result<Self> {
+        let (queue, jobs) = mpsc::channel();
+        let thread = thread::Builder::new().name("writer".to_owned()).spawn(move || work(&db, &jobs))?;
+        Ok(Self { queue, _thread: Joined(Some(thread)) })
+    }
+
+    /// The verdict of a plan, once its group is on the disk.
+    pub(crate) async fn decide(&self, plan: Plan) -> Decided {
+        let gone = || StoreError::Broken("the writer of the data folder has stopped".to_owned());
+        let (answer, verdict) = oneshot::channel();
+        self.queue.send((plan, answer)).map_err(|_| gone())?;
+        verdict.await.map_err(|_| gone())?
+    }
+}
+
+fn work(db: &Connection, jobs: &Receiver<Job>) {
+    while let Ok(first) = jobs.recv() {
+        tracing::trace!(step = "writer woken");
+        let group = one_group(std::iter::once(first).chain(jobs.try_iter()));
+        let verdicts = group::commit(db, &group.iter().map(|(plan, _)| plan.writes()).collect::<Vec<_>>());
+        for ((_, answer), verdict) in group.into_iter().zip(verdicts) {
+            // The request may be gone.
+            let _ = answer.send(verdict);
+            tracing::trace!(step = "plan answered");
+        }
+    }
+}
+
+fn one_group(waiting: impl Iterator<Item = Job>) -> Vec<Job> {
+    let (mut group, mut bytes) = (Vec::new(), 0);
+    for job in waiting.take(GROUP_PLANS) {
+        bytes += job.0.writes().iter().map(limits::write_bytes).sum::<usize>();
+        group.push(job);
+        if bytes >= GROUP_BYTES {
+            break;
+        }
+    }
+    group
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use registrar_store::table::{Address, Change, Value};
+
+    #[test]
+    fn a_group_is_bounded_and_leaves_the_rest_waiting() {
+        for (bytes, expected) in [(1, GROUP_PLANS), (400_000, 11)] {
+            let change = Change::Put(vec![("bd", Value::Binary(vec![0; bytes].into()))]);
+            let write = Arc::new(Write { address: Address { pk: "p".into(), sk: "s".into() }, change, tests: vec![] });
+            let mut waiting = (0..500).map(|_| (Plan::Single(Arc::clone(&write)), oneshot::channel().0));
+            assert_eq!((one_group(&mut waiting).len(), waiting.count()), (expected, 500 - expected));
+        }
+    }
+
+    #[test]
+    fn every_commit_syncs_the_log() {
+        let file = std::env::temp_dir().join(format!("registrar-writer-{}.db", std::process::id()));
+        let asked = "SELECT journal_mode, synchronous FROM pragma_journal_mode, pragma_synchronous";
+        let settings: (String, u8) = open(&file).unwrap().query_row(asked, (), |row| row.try_into()).unwrap();
+        std::fs::remove_file(file).unwrap();
+        assert_eq!(settings, ("wal".to_owned(), 2));
+    }
+}

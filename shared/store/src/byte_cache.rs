@@ -1,0 +1,76 @@
+//! A cache that is bounded in bytes.
+
+use quick_cache::sync::Cache;
+use quick_cache::{Equivalent, Weighter};
+use std::fmt;
+use std::hash::Hash;
+
+/// What an entry takes beside its key and value: links, its place in the index, and the rounding of allocations.
+const ENTRY_BYTES: usize = 96;
+/// A guess, from which the cache takes how many evicted keys it remembers.
+const USUAL_BYTES: usize = 2_048;
+
+/// Values by key. Those that are seldom read make room for new ones.
+pub struct ByteCache<K, V>(Option<Cache<K, (V, usize), ByBytes>>);
+
+#[derive(Clone)]
+struct ByBytes;
+
+impl<K, V> Weighter<K, (V, usize)> for ByBytes {
+    fn weight(&self, _: &K, (_, bytes): &(V, usize)) -> u64 {
+        (ENTRY_BYTES + size_of::<(K, V)>() + bytes) as u64
+    }
+}
+
+impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
+    /// A cache of up to this many bytes, which it takes as it fills. With 0 it keeps nothing.
+    pub fn new(bytes: usize) -> Self {
+        Self((bytes > 0).then(|| Cache::with_weighter(bytes.div_ceil(USUAL_BYTES), bytes as u64, ByBytes)))
+    }
+
+    /// The value of a key, if it is still there.
+    pub fn get(&self, key: &(impl Hash + Equivalent<K> + ?Sized)) -> Option<V> {
+        self.0.as_ref()?.get(key).map(|(value, _)| value)
+    }
+
+    /// Keeps a value. `bytes` is what key and value have on the heap.
+    pub fn insert(&self, key: K, value: V, bytes: usize) {
+        if let Some(cache) = &self.0 {
+            cache.insert(key, (value, bytes));
+        }
+    }
+
+    /// Forgets the value of a key.
+    pub fn remove(&self, key: &(impl Hash + Equivalent<K> + ?Sized)) {
+        if let Some(cache) = &self.0 {
+            cache.remove(key);
+        }
+    }
+}
+
+impl<K, V> Default for ByteCache<K, V> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
+
+impl<K, V> fmt::Debug for ByteCache<K, V> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("ByteCache")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn it_keeps_no_more_than_its_bytes() {
+        for (bytes, expected) in [(0, 0..=0), (1_000_000, 500..=1_000), (100_000_000, 5_000..=5_000)] {
+            let cache = ByteCache::new(bytes);
+            (0..5_000).for_each(|key| cache.insert(key, (), 1_000));
+            let kept = (0..5_000).filter(|key| cache.get(key).is_some()).count();
+            assert!(expected.contains(&kept), "{kept} entries in {bytes} bytes");
+        }
+    }
+}

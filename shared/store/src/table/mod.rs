@@ -1,0 +1,99 @@
+//! The one interface of a table. `registrar-dynamodb` and `registrar-embedded` implement it.
+//!
+//! A call is one attempt. Retries, deadlines and the [`limits`] of DynamoDB are above the interface, in [`Store`](crate::Store),
+//! so they are the same for every kind of table.
+
+mod item;
+pub mod limits;
+mod observed;
+mod range;
+mod write;
+
+pub use item::{Address, Item, Value};
+pub use observed::{Observed, Observer, Operation};
+pub use range::{Page, Range};
+pub use write::{Change, Edit, Outcome, Test, Transaction, Write};
+
+use crate::StoreError;
+use futures_util::future::BoxFuture;
+use std::fmt;
+use std::sync::Arc;
+
+/// One attempt at a call, which begins when it is polled. A write that has begun may take effect although this is dropped.
+pub type Call<'a, T> = BoxFuture<'a, Result<T, Fault>>;
+
+/// Items by partition key and sort key, changed by conditional writes.
+pub trait Table: Send + Sync + fmt::Debug {
+    /// Reads 1 to [`limits::MAX_READS`] different items, and answers in their order. Each was current at some moment of the
+    /// call, not all at the same one.
+    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>>;
+
+    /// Reads the first page of a range.
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page>;
+
+    /// Makes all writes, or none of them if a test fails.
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome>;
+
+    /// Puts or updates one item, and returns it as it is afterwards; `None` if a test fails.
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>>;
+
+    /// Begins to make the table, unless it exists. An embedded table exists once it is open.
+    fn create(&self) -> Call<'_, ()> {
+        Box::pin(async { Ok(()) })
+    }
+
+    /// Succeeds if the table can be used; [`Fault::Busy`] while it is being made.
+    fn ready(&self) -> Call<'_, ()> {
+        Box::pin(async { Ok(()) })
+    }
+}
+
+/// How current a read has to be.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Consistency {
+    /// It sees every write that was acknowledged before it began.
+    Strong,
+    /// It may see an older state.
+    Eventual,
+}
+
+/// What a read tells of one address.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Found {
+    /// The item.
+    Item(Item),
+    /// There is no such item.
+    Absent,
+    /// The table left the address out, for load. It has to be read again.
+    Unread,
+}
+
+impl Found {
+    /// The item, if one was found.
+    pub fn into_item(self) -> Option<Item> {
+        if let Self::Item(item) = self { Some(item) } else { None }
+    }
+}
+
+impl From<Option<Item>> for Found {
+    fn from(item: Option<Item>) -> Self {
+        item.map_or(Self::Absent, Self::Item)
+    }
+}
+
+/// Why one attempt at a call failed, and whether it is worth another.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// The table is throttled or busy, or answers in part. The call had no effect, and is sent again.
+    Busy(String),
+    /// The answer was lost, so the call may have had its effect. The same call is sent again.
+    Lost(String),
+    /// Another attempt would fail as well.
+    Final(StoreError),
+}
+
+impl From<StoreError> for Fault {
+    fn from(error: StoreError) -> Self {
+        Self::Final(error)
+    }
+}

@@ -1,0 +1,77 @@
+//! A table with something around each call: a trace, or the counts and faults of tests.
+
+use super::{Address, Call, Consistency, Found, Item, Outcome, Page, Range, Table, Transaction, Write};
+use std::fmt;
+use std::sync::Arc;
+
+/// The kinds of calls of a [`Table`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Operation {
+    /// [`Table::read`] of one item.
+    Get,
+    /// [`Table::read`] of several items.
+    Batch,
+    /// [`Table::range`].
+    Range,
+    /// [`Table::commit`].
+    Commit,
+    /// [`Table::update`].
+    Update,
+    /// [`Table::create`].
+    Create,
+    /// [`Table::ready`].
+    Ready,
+}
+
+impl Operation {
+    /// Whether it reads items.
+    pub const fn is_read(self) -> bool {
+        matches!(self, Self::Get | Self::Batch | Self::Range)
+    }
+
+    /// The kind of a read of these items.
+    pub const fn reading(addresses: &[Address]) -> Self {
+        if addresses.len() == 1 { Self::Get } else { Self::Batch }
+    }
+}
+
+/// What is around each call.
+pub trait Observer: Send + Sync + fmt::Debug {
+    /// Makes a call, which begins when it is polled.
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T>;
+}
+
+/// A table whose calls pass an observer.
+#[derive(Debug)]
+pub struct Observed<O> {
+    /// The table.
+    pub table: Arc<dyn Table>,
+    /// The observer.
+    pub observer: O,
+}
+
+impl<O: Observer> Table for Observed<O> {
+    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+        self.observer.around(Operation::reading(addresses), self.table.read(addresses, consistency))
+    }
+
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+        self.observer.around(Operation::Range, self.table.range(range, consistency))
+    }
+
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+        self.observer.around(Operation::Commit, self.table.commit(transaction))
+    }
+
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+        self.observer.around(Operation::Update, self.table.update(write))
+    }
+
+    fn create(&self) -> Call<'_, ()> {
+        self.observer.around(Operation::Create, self.table.create())
+    }
+
+    fn ready(&self) -> Call<'_, ()> {
+        self.observer.around(Operation::Ready, self.table.ready())
+    }
+}

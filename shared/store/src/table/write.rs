@@ -1,0 +1,138 @@
+//! Conditional writes, and what each does to an item.
+
+use super::{Address, Item, Value, limits};
+use crate::StoreError;
+
+/// Writes that take effect together.
+#[derive(Clone, Debug)]
+pub struct Transaction {
+    /// At most one write an item.
+    pub writes: Vec<Write>,
+    /// The same in every attempt. A table that can lose an answer knows a repeated transaction by it.
+    pub token: u128,
+}
+
+/// What became of a transaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// All of it happened.
+    Committed,
+    /// None of it happened: a condition did not hold, so the operation starts again from its first read.
+    Overtaken,
+}
+
+/// A change of one item, under tests that must all hold.
+#[derive(Clone, Debug)]
+pub struct Write {
+    /// Which item.
+    pub address: Address,
+    /// How it changes.
+    pub change: Change,
+    /// What must hold of it before.
+    pub tests: Vec<Test>,
+}
+
+/// How an item changes.
+#[derive(Clone, Debug)]
+pub enum Change {
+    /// Not at all; only its guards count.
+    Check,
+    /// It becomes exactly this.
+    Put(Vec<(&'static str, Value<'static>)>),
+    /// Single attributes change. An absent item is created.
+    Update(Vec<Edit>),
+    /// The item is deleted.
+    Delete,
+}
+
+/// A change of one attribute.
+#[derive(Clone, Debug)]
+pub enum Edit {
+    /// Becomes this value.
+    Set(&'static str, Value<'static>),
+    /// Grows by this; absent counts as 0.
+    Add(&'static str, i64),
+    /// Is removed.
+    Remove(&'static str),
+}
+
+/// The test of a condition.
+#[derive(Clone, Debug)]
+pub enum Test {
+    /// The item does not exist.
+    Absent,
+    /// An attribute has this value.
+    Is(&'static str, Value<'static>),
+    /// A number attribute has this value, where an absent one is 0.
+    Counts(&'static str, u64),
+    /// A number attribute is lower or absent, but the item must be there.
+    Below(&'static str, u64),
+    /// A number attribute is lower, or absent, as it is in an absent item.
+    NotReached(&'static str, u64),
+    /// A number attribute is higher.
+    Above(&'static str, u64),
+    /// The item is there without this attribute, or with it false.
+    Unset(&'static str),
+}
+
+impl Test {
+    /// Whether the test holds of an item, or of its absence.
+    pub fn holds(&self, item: Option<&Item>) -> bool {
+        let value = |name| item.and_then(|item| item.get(name));
+        let is_lower = |name, bound| {
+            value(name).is_none_or(|value| matches!(value, Value::Number(number) if number < i128::from(bound)))
+        };
+        match *self {
+            Self::Absent => item.is_none(),
+            Self::Is(name, ref expected) => value(name).as_ref() == Some(expected),
+            Self::Counts(name, count) => value(name).unwrap_or(Value::Number(0)) == Value::Number(count.into()),
+            Self::Below(name, bound) => item.is_some() && is_lower(name, bound),
+            Self::NotReached(name, bound) => is_lower(name, bound),
+            Self::Above(name, bound) => matches!(value(name), Some(Value::Number(number)) if number > bound.into()),
+            Self::Unset(name) => item.is_some() && value(name).is_none_or(|value| value == Value::Flag(false)),
+        }
+    }
+}
+
+impl Write {
+    /// The item after the change, given the item before it. The tests are not asked.
+    ///
+    /// # Errors
+    /// [`StoreError::TooLarge`] if the item grows beyond the limit; [`StoreError::Broken`] if what is added to is no number.
+    pub fn applied_to(&self, before: Option<&Item>) -> Result<Option<Item>, StoreError> {
+        let attributes = match &self.change {
+            Change::Check => return Ok(before.cloned()),
+            Change::Delete => return Ok(None),
+            Change::Put(attributes) => attributes.iter().map(|(name, value)| (*name, value.borrowed())).collect(),
+            Change::Update(edits) => edited(before, edits)?,
+        };
+        limits::check_item(&self.address, attributes.iter().cloned())?;
+        Ok(Some(Item::new(&self.address.sk, attributes)))
+    }
+}
+
+fn edited<'a>(before: Option<&'a Item>, edits: &'a [Edit]) -> Result<Vec<(&'a str, Value<'a>)>, StoreError> {
+    let is_kept = |name: &str| edits.iter().all(|edit| edit.name() != name);
+    let mut attributes = Vec::with_capacity(edits.len());
+    attributes.extend(before.into_iter().flat_map(Item::attributes).filter(|(name, _)| is_kept(name)));
+    for edit in edits {
+        let value = match edit {
+            Edit::Remove(_) => continue,
+            Edit::Set(_, value) => value.borrowed(),
+            Edit::Add(name, more) => match before.and_then(|item| item.get(name)).unwrap_or(Value::Number(0)) {
+                Value::Number(number) => Value::Number(number.saturating_add((*more).into())),
+                other => return Err(StoreError::Broken(format!("attribute {name} is no number: {other:?}"))),
+            },
+        };
+        attributes.push((edit.name(), value));
+    }
+    Ok(attributes)
+}
+
+impl Edit {
+    /// The attribute that changes.
+    pub(super) const fn name(&self) -> &'static str {
+        let (Self::Set(name, _) | Self::Add(name, _) | Self::Remove(name)) = self;
+        name
+    }
+}
