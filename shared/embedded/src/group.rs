@@ -47,10 +47,11 @@ fn try_commit(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, Store
     let run = |statement| sql::run(db, statement).map_err(failure);
     run("BEGIN IMMEDIATE")?;
     tracing::trace!(step = "group begun", plans = plans.len());
+    let mut items = sql::Items::of(db).map_err(failure)?;
     let mut verdicts = Vec::with_capacity(plans.len());
     for writes in plans {
         run("SAVEPOINT plan")?;
-        let decided = decide(db, writes);
+        let decided = decide(&mut items, writes);
         match decided {
             // After some errors `SQLite` has rolled back the whole transaction. Later plans would commit one by one.
             Err(error) if db.is_autocommit() => return Err(error),
@@ -67,11 +68,11 @@ fn try_commit(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, Store
 }
 
 /// Asks all tests, then makes all writes.
-fn decide(db: &Connection, writes: &[Write]) -> Decided {
+fn decide(items: &mut sql::Items<'_>, writes: &[Write]) -> Decided {
     let mut before = Vec::with_capacity(writes.len());
     for write in writes {
         let is_blind = write.tests.is_empty() && !matches!(write.change, Change::Update(_));
-        let item = if is_blind { None } else { sql::get(db, &write.address).map_err(failure)? };
+        let item = if is_blind { None } else { items.get(&write.address).map_err(failure)? };
         if !write.tests.iter().all(|test| test.holds(item.as_ref())) {
             return Ok(Verdict::Refused);
         }
@@ -80,7 +81,7 @@ fn decide(db: &Connection, writes: &[Write]) -> Decided {
     let mut after = None;
     for (write, before) in writes.iter().zip(before).filter(|(write, _)| !matches!(write.change, Change::Check)) {
         after = write.applied_to(before.as_ref())?;
-        sql::set(db, &write.address, after.as_ref()).map_err(failure)?;
+        items.set(&write.address, after.as_ref()).map_err(failure)?;
     }
     Ok(Verdict::Written(after))
 }

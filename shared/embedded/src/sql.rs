@@ -2,7 +2,7 @@
 
 use registrar_store::table::{Address, Found, Item, Page, Range, limits};
 use rusqlite::types::{ToSqlOutput, Type, ValueRef};
-use rusqlite::{Connection, Error, OptionalExtension, Result, Row};
+use rusqlite::{CachedStatement, Connection, Error, OptionalExtension, Result, Row};
 
 /// With row ids, the keys are an index apart from the items. So a search passes no large item, and new items are appended.
 /// `SQLite` compares texts by their bytes, as DynamoDB does.
@@ -23,27 +23,44 @@ pub(crate) fn run(db: &Connection, statement: &str) -> Result<()> {
     db.prepare_cached(statement)?.execute(()).map(drop)
 }
 
-pub(crate) fn get(db: &Connection, Address { pk, sk }: &Address) -> Result<Option<Item>> {
-    db.prepare_cached(GET)?.query_row((pk, sk), |row| item(sk, row)).optional()
+/// The statements for single items, held for many of them.
+pub(crate) struct Items<'db> {
+    get: CachedStatement<'db>,
+    put: CachedStatement<'db>,
+    delete: CachedStatement<'db>,
+}
+
+impl<'db> Items<'db> {
+    pub(crate) fn of(db: &'db Connection) -> Result<Self> {
+        Ok(Self { get: db.prepare_cached(GET)?, put: db.prepare_cached(PUT)?, delete: db.prepare_cached(DELETE)? })
+    }
+
+    pub(crate) fn get(&mut self, address: &Address) -> Result<Option<Item>> {
+        get(&mut self.get, address)
+    }
+
+    /// Puts an item, or deletes it.
+    pub(crate) fn set(&mut self, Address { pk, sk }: &Address, item: Option<&Item>) -> Result<()> {
+        match item {
+            Some(item) => self.put.execute((pk, sk, item.packed())).map(drop),
+            None => self.delete.execute((pk, sk)).map(drop),
+        }
+    }
+}
+
+fn get(statement: &mut CachedStatement<'_>, Address { pk, sk }: &Address) -> Result<Option<Item>> {
+    statement.query_row((pk, sk), |row| item(sk, row)).optional()
 }
 
 pub(crate) fn read(db: &Connection, addresses: &[Address]) -> Result<Vec<Found>> {
-    if let [only] = addresses {
-        return Ok(vec![get(db, only)?.into()]);
+    let mut statement = db.prepare_cached(GET)?;
+    if addresses.len() > 1 {
+        // One transaction takes the locks of the file once.
+        run(db, "BEGIN")?;
     }
-    // One transaction takes the locks of the file once.
-    run(db, "BEGIN")?;
-    let found = addresses.iter().map(|address| get(db, address).map(Found::from)).collect();
+    let found = addresses.iter().map(|address| get(&mut statement, address).map(Found::from)).collect();
     let ended = if db.is_autocommit() { Ok(()) } else { run(db, "ROLLBACK") };
     ended.and(found)
-}
-
-/// Puts an item, or deletes it.
-pub(crate) fn set(db: &Connection, Address { pk, sk }: &Address, item: Option<&Item>) -> Result<()> {
-    match item {
-        Some(item) => db.prepare_cached(PUT)?.execute((pk, sk, item.packed())).map(drop),
-        None => db.prepare_cached(DELETE)?.execute((pk, sk)).map(drop),
-    }
 }
 
 /// The first page of a range. It ends with the item that brings it to `most_bytes`.

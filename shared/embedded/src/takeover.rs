@@ -63,8 +63,9 @@ fn copy_items(dir: &DataDir, copy: &Path) -> Step<()> {
     // An unfinished copy is thrown away, so it needs no journal.
     db.execute_batch("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; BEGIN")?;
     sql::create(&db)?;
+    let mut copies = sql::Items::of(&db)?;
     each_old_item(dir, |address, item| {
-        sql::set(&db, address, Some(item))?;
+        copies.set(address, Some(item))?;
         tracing::trace!(step = "item copied");
         Ok(())
     })?;
@@ -75,10 +76,10 @@ fn copy_items(dir: &DataDir, copy: &Path) -> Step<()> {
 fn check_items(dir: &DataDir, copy: &Path) -> Step<u64> {
     let db = readers::open(&dir.uri(copy)?)?;
     sql::run(&db, "BEGIN")?;
-    let mut items = 0;
+    let (mut copies, mut items) = (sql::Items::of(&db)?, 0);
     each_old_item(dir, |address, item| {
         items += 1;
-        let is_equal = sql::get(&db, address)?.as_ref() == Some(item);
+        let is_equal = copies.get(address)?.as_ref() == Some(item);
         if is_equal { Ok(()) } else { Err(format!("the copy of {address:?} differs").into()) }
     })?;
     let copies = sql::count(&db)?;

@@ -3,6 +3,7 @@
 use crate::HttpOptions;
 use crate::dto::read::{Body, Mismatch, parse};
 use crate::dto::schema_request;
+use crate::dto::write::to_json;
 use crate::error::Failure;
 use crate::in_flight::InFlight;
 use crate::page::{Limits, Page};
@@ -120,8 +121,5 @@ pub(crate) type Answer = Result<Bytes, Failure>;
 
 /// A JSON answer.
 pub(crate) fn json(body: &impl Serialize) -> Answer {
-    // Most answers fit, and are not copied while they grow.
-    let mut text = Vec::with_capacity(1_024);
-    serde_json::to_writer(&mut text, body).map_err(|error| Failure::Internal(error.to_string()))?;
-    Ok(text.into())
+    to_json(body).map(Bytes::from).map_err(|error| Failure::Internal(error.to_string()))
 }

@@ -249,7 +249,7 @@ pub static VARIABLES: &[Variable] = &[
         name: "REGISTRAR_MAX_RUNNING",
         values: COUNT,
         meaning: "maximum number of requests with a body that run at a time, and of those that wait for a thread for long \
-                  work; further ones wait before any work on them; default 32; only serve",
+                  work; further ones wait before any work on them; default 64; only serve",
         set: |settings, value| set(&mut settings.http.transport.max_running, count(value)),
     },
     Variable {

@@ -126,7 +126,7 @@ impl Default for Transport {
             header_seconds: 60,
             write_seconds: 30,
             max_connections: 1_000,
-            max_running: 32,
+            max_running: 64,
             heavy_threads: 1,
         }
     }

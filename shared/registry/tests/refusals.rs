@@ -55,7 +55,7 @@ async fn no_version_of_a_subject_that_another_writer_deleted(table: TestTable) {
     register(&at.registry, "s", record(1)).await.unwrap();
     at.registry.delete_subject(&s, false).await.unwrap();
     let slow = at.registry.delete_version(&s, number(1), true);
-    let answer = between(&at, (Operation::Batch, 2), slow, async {
+    let answer = between(&at, (Operation::Get, 1), slow, async {
         process(&at).delete_subject(&s, true).await.unwrap();
     })
     .await;
@@ -70,7 +70,7 @@ async fn no_latest_version_to_refer_to(table: TestTable) {
     let text = r#"{"type":"record","name":"Holder","fields":[{"name":"reading","type":"Reading"}]}"#;
     let (h, options) = (subject("h"), RegisterOptions::default());
     let slow = at.registry.register(&h, SchemaRequest { references: vec![latest], ..request(text) }, &options);
-    let answer = between(&at, (Operation::Batch, 2), slow, async {
+    let answer = between(&at, (Operation::Batch, 1), slow, async {
         process(&at).delete_subject(&subject("t"), false).await.unwrap();
     })
     .await;

@@ -1,8 +1,9 @@
 //! Reading and writing single attributes of items.
 
 use crate::StoreError;
-use crate::table::{Item, Value};
+use crate::table::{Item, Value, find};
 use std::borrow::Cow;
+use std::cell::Cell;
 
 /// A number attribute.
 pub(crate) fn number(value: impl Into<i128>) -> Value<'static> {
@@ -19,12 +20,33 @@ pub(crate) fn binary(bytes: impl Into<Vec<u8>>) -> Value<'static> {
     Value::Binary(Cow::Owned(bytes.into()))
 }
 
-/// Read access to the attributes of one item, with errors that name the attribute.
-pub(crate) struct Attributes<'a>(pub(crate) &'a Item);
+/// Read access to the attributes of one item, with errors that name the attribute. Asked in the order of their
+/// stored names, they are found in one pass; in any other order it only takes longer.
+pub(crate) struct Attributes<'a> {
+    item: &'a Item,
+    /// The name that was asked last, and the attributes after it.
+    passed: Cell<(&'static str, &'a [u8])>,
+}
 
 impl<'a> Attributes<'a> {
-    pub(crate) fn optional_text(&self, name: &str) -> Result<Option<&'a str>, StoreError> {
-        match self.0.get(name) {
+    pub(crate) fn of(item: &'a Item) -> Self {
+        Self { item, passed: Cell::new(("", item.packed())) }
+    }
+
+    pub(crate) fn sort_key(&self) -> &'a str {
+        self.item.sort_key()
+    }
+
+    pub(crate) fn get(&self, name: &'static str) -> Option<Value<'a>> {
+        let (last, rest) = self.passed.get();
+        let mut rest = if last.bytes().lt(name.bytes()) { rest } else { self.item.packed() };
+        let value = find(&mut rest, name);
+        self.passed.set((name, rest));
+        value
+    }
+
+    pub(crate) fn optional_text(&self, name: &'static str) -> Result<Option<&'a str>, StoreError> {
+        match self.get(name) {
             None => Ok(None),
             Some(Value::Text(Cow::Borrowed(text))) => Ok(Some(text)),
             other => Err(wrong(name, other)),
@@ -32,50 +54,50 @@ impl<'a> Attributes<'a> {
     }
 
     /// A number that must be there and fit.
-    pub(crate) fn number<N: TryFrom<u64>>(&self, name: &str) -> Result<N, StoreError> {
+    pub(crate) fn number<N: TryFrom<u64>>(&self, name: &'static str) -> Result<N, StoreError> {
         self.optional_number(name)?.ok_or_else(|| wrong(name, None))
     }
 
-    pub(crate) fn optional_number<N: TryFrom<u64>>(&self, name: &str) -> Result<Option<N>, StoreError> {
-        let Some(value) = self.0.get(name) else { return Ok(None) };
+    pub(crate) fn optional_number<N: TryFrom<u64>>(&self, name: &'static str) -> Result<Option<N>, StoreError> {
+        let Some(value) = self.get(name) else { return Ok(None) };
         let Value::Number(number) = value else { return Err(wrong(name, Some(value))) };
         let parsed = u64::try_from(number).ok().and_then(|n| N::try_from(n).ok());
         parsed.map(Some).ok_or_else(|| wrong(name, Some(value)))
     }
 
     /// A number that counts as 0 where it is absent.
-    pub(crate) fn count(&self, name: &str) -> Result<u64, StoreError> {
+    pub(crate) fn count(&self, name: &'static str) -> Result<u64, StoreError> {
         Ok(self.optional_number(name)?.unwrap_or(0))
     }
 
     /// A flag that counts as false where it is absent.
-    pub(crate) fn flag(&self, name: &str) -> Result<bool, StoreError> {
-        match self.0.get(name) {
+    pub(crate) fn flag(&self, name: &'static str) -> Result<bool, StoreError> {
+        match self.get(name) {
             None => Ok(false),
             Some(Value::Flag(flag)) => Ok(flag),
             other => Err(wrong(name, other)),
         }
     }
 
-    pub(crate) fn binary(&self, name: &str) -> Result<&'a [u8], StoreError> {
+    pub(crate) fn binary(&self, name: &'static str) -> Result<&'a [u8], StoreError> {
         self.optional_binary(name)?.ok_or_else(|| wrong(name, None))
     }
 
-    pub(crate) fn optional_binary(&self, name: &str) -> Result<Option<&'a [u8]>, StoreError> {
-        match self.0.get(name) {
+    pub(crate) fn optional_binary(&self, name: &'static str) -> Result<Option<&'a [u8]>, StoreError> {
+        match self.get(name) {
             None => Ok(None),
             Some(Value::Binary(Cow::Borrowed(bytes))) => Ok(Some(bytes)),
             other => Err(wrong(name, other)),
         }
     }
 
-    pub(crate) fn optional_digest<const N: usize>(&self, name: &str) -> Result<Option<[u8; N]>, StoreError> {
-        if self.0.get(name).is_some() { self.digest(name).map(Some) } else { Ok(None) }
+    pub(crate) fn optional_digest<const N: usize>(&self, name: &'static str) -> Result<Option<[u8; N]>, StoreError> {
+        if self.get(name).is_some() { self.digest(name).map(Some) } else { Ok(None) }
     }
 
     /// Exactly `N` bytes.
-    pub(crate) fn digest<const N: usize>(&self, name: &str) -> Result<[u8; N], StoreError> {
-        <[u8; N]>::try_from(self.binary(name)?).map_err(|_| wrong(name, self.0.get(name)))
+    pub(crate) fn digest<const N: usize>(&self, name: &'static str) -> Result<[u8; N], StoreError> {
+        <[u8; N]>::try_from(self.binary(name)?).map_err(|_| wrong(name, self.get(name)))
     }
 }
 

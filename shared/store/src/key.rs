@@ -116,13 +116,13 @@ impl Key {
     pub fn sk(&self) -> String {
         match self {
             Self::Head(_) => "!".to_owned(),
-            Self::Version(_, version) => format!("{VERSION_PREFIX}{:010}", version.get()),
+            Self::Version(_, version) => numbered(VERSION_PREFIX, version.get()),
             Self::Lookup(_, hash) => format!("L#{hash}"),
             Self::Referrer { version, context, id, .. } => {
                 format!("{}{}#{:010}", referrer_prefix(Some(*version)), escape(context.as_str()), id.get())
             }
             Self::Chunk(_, _, number) => format!("C#{number:03}"),
-            Self::Usage(subject, _, version) => format!("{}{:010}", usage_prefix(subject), version.get()),
+            Self::Usage(subject, _, version) => numbered(&usage_prefix(subject), version.get()),
             Self::Counter(_, SchemaId::FIRST) => COUNTER_PREFIX.to_owned(),
             Self::Counter(_, first) => format!("{COUNTER_PREFIX}{:010}", first.get()),
             Self::OtherId(_, _, id) => format!("I#{:010}", id.get()),
@@ -168,7 +168,7 @@ pub(crate) fn namespace_prefix(namespace: &str) -> String {
 }
 
 pub(crate) fn schema_pk(context: &ContextName, id: SchemaId) -> String {
-    format!("{}/I/{}", escape(context.as_str()), id.get())
+    [&escape(context.as_str()), "/I/", &id.get().to_string()].concat()
 }
 
 pub(crate) fn guid_pk(guid: Guid) -> String {
@@ -202,6 +202,12 @@ pub(crate) fn usage_prefix(subject: &Subject) -> String {
 
 pub(crate) fn referrer_prefix(version: Option<Version>) -> String {
     version.map_or_else(|| "R#".to_owned(), |version| format!("R#{:010}#", version.get()))
+}
+
+/// The number with ten digits, so that keys are in its order. `format!` takes longer for this than a read from the cache.
+fn numbered(prefix: &str, number: u32) -> String {
+    let digits = number.to_string();
+    [prefix, &"0000000000"[digits.len()..], &digits].concat()
 }
 
 fn shard_of(subject: &Subject) -> u8 {

@@ -36,7 +36,7 @@ impl Store {
 }
 
 fn check(item: &Item) -> Result<(), StoreError> {
-    let found: u64 = Attributes(item).number(NUMBER)?;
+    let found: u64 = Attributes::of(item).number(NUMBER)?;
     if found == LAYOUT {
         return Ok(());
     }

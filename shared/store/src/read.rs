@@ -62,7 +62,7 @@ impl Fetched {
     /// The exact content hash that an id stands for.
     pub fn schema_hash(&self, context: &ContextName, id: SchemaId) -> Result<Option<Sha256Hash>, StoreError> {
         let Some(item) = self.item(&Key::Schema(context.clone(), id)) else { return Ok(None) };
-        Attributes(item).digest(HASH).map(|hash| Some(Sha256Hash(hash)))
+        Attributes::of(item).digest(HASH).map(|hash| Some(Sha256Hash(hash)))
     }
 }
 
@@ -157,7 +157,7 @@ impl Store {
         let mut body = Vec::new();
         for key in &keys {
             let Some(item) = fetched.item(key) else { return Ok(None) };
-            body.extend_from_slice(Attributes(item).binary(BODY)?);
+            body.extend_from_slice(Attributes::of(item).binary(BODY)?);
         }
         Ok(Some(body))
     }

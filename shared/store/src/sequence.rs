@@ -53,7 +53,7 @@ impl Store {
             if self.shared.ids == IdRange::ALL { Test::NotReached(LAST, end) } else { Test::Below(LAST, end) };
         let updated = self.update(self.counter(context), Change::Update(vec![Edit::Add(LAST, 1)]), Some(has_room));
         let Some(item) = updated.await? else { return Ok(None) };
-        let last: u64 = Attributes(&item).number(LAST)?;
+        let last: u64 = Attributes::of(&item).number(LAST)?;
         Ok(i64::try_from(last).ok().and_then(SchemaId::new))
     }
 
@@ -102,8 +102,8 @@ impl Store {
 }
 
 fn counter(item: &Item) -> Result<Counter, StoreError> {
-    let item = Attributes(item);
-    let sk = item.0.sort_key();
+    let item = Attributes::of(item);
+    let sk = item.sort_key();
     let first = key::counted_from(sk).ok_or_else(|| StoreError::Broken(format!("counter key {sk}")))?;
     Ok(Counter { first, last: item.number(LAST)? })
 }

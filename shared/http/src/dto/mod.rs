@@ -14,3 +14,4 @@ pub(crate) mod schema;
 pub(crate) mod schema_request;
 pub(crate) mod server;
 pub(crate) mod tags;
+pub(crate) mod write;

@@ -46,7 +46,7 @@ pub(crate) struct SchemaDto<'a> {
     references: Vec<ReferenceDto<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     metadata: Option<MetadataDto<'a>>,
-    #[serde(skip_serializing_if = "str::is_empty")]
+    #[serde(skip_serializing_if = "str::is_empty", serialize_with = "super::write::schema_text")]
     schema: &'a str,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     schema_tags: Vec<SchemaTagsDto<'a>>,
@@ -82,7 +82,7 @@ pub(crate) struct SchemaStringDto<'a> {
     version: Option<u32>,
     guid: String,
     schema_type: &'static str,
-    #[serde(skip_serializing_if = "str::is_empty")]
+    #[serde(skip_serializing_if = "str::is_empty", serialize_with = "super::write::schema_text")]
     schema: &'a str,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     references: Vec<ReferenceDto<'a>>,
@@ -114,7 +114,7 @@ pub(crate) struct RegisteredDto<'a> {
     metadata: Option<MetadataDto<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     rule_set: Option<RuleSetDto<'a>>,
-    #[serde(skip_serializing_if = "str::is_empty")]
+    #[serde(skip_serializing_if = "str::is_empty", serialize_with = "super::write::schema_text")]
     schema: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     ts: Option<u64>,

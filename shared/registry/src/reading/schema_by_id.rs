@@ -69,8 +69,9 @@ impl Registry {
     /// for the state of that version.
     pub async fn schema_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<SchemaById, RegistryError> {
         let Found { scope, schema, usage, head } = self.find_by_number(id, query).await?;
-        let max_id =
-            async { if query.fetch_max_id { Ok(self.store.last_id(scope.context()).await?) } else { Ok(None) } };
+        let max_id = async {
+            if query.fetch_max_id { Ok(Box::pin(self.store.last_id(scope.context())).await?) } else { Ok(None) }
+        };
         let (row, max_id) = try_join(self.told_row(usage.as_ref(), head), max_id).await?;
         let mut content = schema.content;
         let tagged = self.tagged(scope.context(), &content, &query.find_tags).await?;

@@ -16,6 +16,6 @@ pub struct ContextItem {
 
 impl ContextItem {
     pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
-        Ok(Self { description: Attributes(item).optional_text(DESCRIPTION)?.map(str::to_owned) })
+        Ok(Self { description: Attributes::of(item).optional_text(DESCRIPTION)?.map(str::to_owned) })
     }
 }

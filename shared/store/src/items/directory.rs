@@ -35,8 +35,8 @@ pub struct DirectoryEntry {
 
 impl DirectoryEntry {
     pub(crate) fn decode(context: &ContextName, item: &Item) -> Result<Self, StoreError> {
-        let item = Attributes(item);
-        let sk = item.0.sort_key();
+        let item = Attributes::of(item);
+        let sk = item.sort_key();
         let name = sk.strip_prefix('=').ok_or_else(|| StoreError::Broken(format!("directory key {sk}")))?;
         let state = match item.optional_text(STATE)? {
             None => None,

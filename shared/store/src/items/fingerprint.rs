@@ -23,7 +23,7 @@ pub struct Fingerprint {
 
 impl Fingerprint {
     pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
-        let item = Attributes(item);
+        let item = Attributes::of(item);
         Ok(Self {
             id: schema_id(&item, super::version::ID)?,
             uses: item.number(USES)?,

@@ -63,28 +63,29 @@ impl Head {
     }
 
     pub(crate) fn decode(item: Option<&Item>, vault: &Vault<'_>) -> Result<Self, StoreError> {
-        let Some(item) = item.map(Attributes) else { return Ok(Self::default()) };
+        let Some(item) = item.map(Attributes::of) else { return Ok(Self::default()) };
+        // In the order of the stored names.
         Ok(Self {
-            revision: item.count(REVISION)?,
+            associations: item.count(ASSOCIATIONS)?,
+            config: item.optional_binary(CONFIG)?.map(|bytes| decode_config(bytes, vault)).transpose()?,
             deleted_through: item.count(DELETED_THROUGH)?,
-            highest: optional_version(&item, HIGHEST)?,
-            latest: optional_version(&item, LATEST)?,
-            live: item.count(LIVE)?,
-            total: item.count(TOTAL)?,
             incoming_references: item.count(INCOMING_REFERENCES)?,
             incoming_references_revision: item.count(INCOMING_REFERENCES_REVISION)?,
-            purge_revision: item.optional_number(PURGE_REVISION)?,
-            has_references: item.flag(HAS_REFERENCES)?,
-            associations: item.count(ASSOCIATIONS)?,
-            strong: item.count(STRONG)?,
-            config: item.optional_binary(CONFIG)?.map(|bytes| decode_config(bytes, vault)).transpose()?,
+            latest: optional_version(&item, LATEST)?,
+            live: item.count(LIVE)?,
             mode: decode_mode(&item, MODE)?,
+            purge_revision: item.optional_number(PURGE_REVISION)?,
+            highest: optional_version(&item, HIGHEST)?,
+            has_references: item.flag(HAS_REFERENCES)?,
+            strong: item.count(STRONG)?,
+            revision: item.count(REVISION)?,
+            total: item.count(TOTAL)?,
         })
     }
 }
 
 /// A mode attribute, if it is there.
-pub(crate) fn decode_mode(item: &Attributes<'_>, name: &str) -> Result<Option<Mode>, StoreError> {
+pub(crate) fn decode_mode(item: &Attributes<'_>, name: &'static str) -> Result<Option<Mode>, StoreError> {
     let Some(text) = item.optional_text(name)? else { return Ok(None) };
     Mode::parse(text).map(Some).ok_or_else(|| StoreError::Broken(format!("unknown mode {text}")))
 }

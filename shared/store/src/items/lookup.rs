@@ -31,7 +31,7 @@ pub struct Lookup {
 
 impl Lookup {
     pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
-        let item = Attributes(item);
+        let item = Attributes::of(item);
         Ok(Self {
             version: version(&item, super::version::NUMBER)?,
             id: schema_id(&item, super::version::ID)?,

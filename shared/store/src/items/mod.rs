@@ -29,14 +29,14 @@ use crate::StoreError;
 use crate::attributes::{Attributes, wrong};
 use registrar_model::{SchemaId, Version};
 
-fn schema_id(item: &Attributes<'_>, name: &str) -> Result<SchemaId, StoreError> {
-    SchemaId::new(item.number(name)?).ok_or_else(|| wrong(name, item.0.get(name)))
+fn schema_id(item: &Attributes<'_>, name: &'static str) -> Result<SchemaId, StoreError> {
+    SchemaId::new(item.number(name)?).ok_or_else(|| wrong(name, item.get(name)))
 }
 
-fn version(item: &Attributes<'_>, name: &str) -> Result<Version, StoreError> {
-    Version::new(item.number(name)?).ok_or_else(|| wrong(name, item.0.get(name)))
+fn version(item: &Attributes<'_>, name: &'static str) -> Result<Version, StoreError> {
+    Version::new(item.number(name)?).ok_or_else(|| wrong(name, item.get(name)))
 }
 
-fn optional_version(item: &Attributes<'_>, name: &str) -> Result<Option<Version>, StoreError> {
+fn optional_version(item: &Attributes<'_>, name: &'static str) -> Result<Option<Version>, StoreError> {
     Ok(Version::new(item.optional_number(name)?.unwrap_or(0)))
 }

@@ -19,6 +19,6 @@ pub struct ResourceItem {
 
 impl ResourceItem {
     pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
-        decode_resource(Attributes(item).binary(BODY)?)
+        decode_resource(Attributes::of(item).binary(BODY)?)
     }
 }

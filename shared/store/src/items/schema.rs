@@ -28,7 +28,7 @@ pub(crate) struct SchemaHead<'a> {
 
 impl<'a> SchemaHead<'a> {
     pub(crate) fn decode(item: &'a Item) -> Result<Self, StoreError> {
-        let item = Attributes(item);
+        let item = Attributes::of(item);
         Ok(Self {
             hash: Sha256Hash(item.digest(super::version::HASH)?),
             guid: Guid(item.digest(super::version::GUID)?),

@@ -34,7 +34,7 @@ pub struct SettingsItem {
 
 impl SettingsItem {
     pub(crate) fn decode(item: Option<&Item>, scope: &Scope, keys: &Keyring) -> Result<Self, StoreError> {
-        let Some(item) = item.map(Attributes) else { return Ok(Self::default()) };
+        let Some(item) = item.map(Attributes::of) else { return Ok(Self::default()) };
         let part = |part, config, mode| {
             let vault = Vault { keys, place: SealPlace::Scope(scope, part) };
             Ok::<_, StoreError>(SettingsPart {

@@ -19,8 +19,8 @@ pub struct Usage {
 
 impl Usage {
     pub(crate) fn decode(context: &ContextName, item: &Item) -> Result<Self, StoreError> {
-        let item = Attributes(item);
-        let sk = item.0.sort_key();
+        let item = Attributes::of(item);
+        let sk = item.sort_key();
         let parsed = sk.strip_prefix(USAGE_PREFIX).and_then(|rest| rest.rsplit_once('#'));
         let version = parsed.and_then(|(_, number)| number.parse().ok()).and_then(Version::new);
         let (Some((name, _)), Some(version)) = (parsed, version) else {

@@ -72,23 +72,24 @@ pub struct Target {
 
 impl VersionRow {
     pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
-        let item = Attributes(item);
+        let item = Attributes::of(item);
+        // In the order of the stored names.
         Ok(Self {
-            version: version(&item, NUMBER)?,
-            id: schema_id(&item, ID)?,
-            hash: Sha256Hash(item.digest(HASH)?),
-            equality: Sha256Hash(item.digest(EQUALITY)?),
-            discriminator: decode_discriminator(&item)?,
-            inlined: item.optional_digest(INLINED)?.map(Sha256Hash),
-            guid: Guid(item.digest(GUID)?),
-            deleted: item.flag(DELETED)?,
-            created_at_revision: item.number(CREATED_AT_REVISION)?,
-            refs: item.count(REFS)?,
-            refs_revision: item.count(REFS_REVISION)?,
-            written: item.number(WRITTEN)?,
-            targets: item.optional_binary(TARGETS)?.map(decode_targets).transpose()?.unwrap_or_default(),
-            content: None,
             body: item.optional_binary(BODY)?.map(<[u8]>::to_vec),
+            created_at_revision: item.number(CREATED_AT_REVISION)?,
+            discriminator: decode_discriminator(&item)?,
+            deleted: item.flag(DELETED)?,
+            inlined: item.optional_digest(INLINED)?.map(Sha256Hash),
+            equality: Sha256Hash(item.digest(EQUALITY)?),
+            guid: Guid(item.digest(GUID)?),
+            id: schema_id(&item, ID)?,
+            refs: item.count(REFS)?,
+            targets: item.optional_binary(TARGETS)?.map(decode_targets).transpose()?.unwrap_or_default(),
+            refs_revision: item.count(REFS_REVISION)?,
+            hash: Sha256Hash(item.digest(HASH)?),
+            written: item.number(WRITTEN)?,
+            version: version(&item, NUMBER)?,
+            content: None,
         })
     }
 

@@ -92,13 +92,8 @@ impl Item {
     }
 
     /// The value of an attribute.
-    #[inline]
     pub fn get(&self, name: &str) -> Option<Value<'_>> {
-        // Names have two or three bytes, for which a call of `memcmp` takes longer than a loop.
-        let name = name.as_bytes();
-        let mut near = self.parts().take_while(|(own, ..)| own.first() <= name.first());
-        let (_, kind, bytes) = near.find(|(own, ..)| own.iter().eq(name))?;
-        Some(Value::unpack(kind, bytes))
+        find(&mut self.packed(), name)
     }
 
     /// All attributes, ordered by name. The keys are not among them.
@@ -157,6 +152,24 @@ impl<'a> Value<'a> {
             BINARY => Self::Binary(bytes.into()),
             FLAG => Self::Flag(bytes == [1]),
             _ => Self::Unknown,
+        }
+    }
+}
+
+/// Moves on in packed attributes until `name` is passed, and returns its value.
+#[inline]
+pub(crate) fn find<'a>(rest: &mut &'a [u8], name: &str) -> Option<Value<'a>> {
+    loop {
+        let mut after = *rest;
+        let (own, kind, bytes) = take_attribute(&mut after)?;
+        // Names have two or three bytes, for which a call of `memcmp` takes longer than a loop.
+        let order = own.iter().cmp(name.as_bytes());
+        if order.is_gt() {
+            return None;
+        }
+        *rest = after;
+        if order.is_eq() {
+            return Some(Value::unpack(kind, bytes));
         }
     }
 }

@@ -9,6 +9,7 @@ mod observed;
 mod range;
 mod write;
 
+pub(crate) use item::find;
 pub use item::{Address, Item, Value};
 pub use observed::{Observed, Observer, Operation};
 pub use range::{Page, Range};

@@ -56,7 +56,7 @@ fn tagged() -> Vec<TaggedEntity> {
 
 #[track_caller]
 fn check(body: impl Serialize, expected: &str) {
-    assert_eq!(serde_json::to_string(&body).unwrap(), expected.replace("GUID", GUID));
+    assert_eq!(String::from_utf8(crate::dto::write::to_json(&body).unwrap()).unwrap(), expected.replace("GUID", GUID));
 }
 
 const RULE_SET: &str = "{\"domainRules\":[{\"name\":\"r\",\"kind\":\"TRANSFORM\",\"mode\":\"WRITEREAD\",\"type\":\"CEL\",\
