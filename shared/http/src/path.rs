@@ -6,6 +6,9 @@ use std::borrow::Cow;
 /// Decodes percent escapes once; in a query `+` stands for a space, too. `None` if an escape is broken or the bytes
 /// are not UTF-8.
 pub(crate) fn decode(text: &str, plus_is_space: bool) -> Option<String> {
+    if !text.bytes().any(|byte| matches!(byte, b'%' | b'+')) {
+        return Some(text.to_owned());
+    }
     if has_broken_escape(text) {
         return None;
     }

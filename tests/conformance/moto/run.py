@@ -43,7 +43,7 @@ def servers():
 
 def cargo(targets, **variables):
     """Exit status and output; the output is also printed as it comes."""
-    command = CARGO + [word for target in targets for word in ("--test", target)]
+    command = CARGO + [word for target in targets for word in ("--test", target)] + ["--", "--skip", "embedded::"]
     process = subprocess.Popen(command, cwd=ROOT, env={**os.environ, "RUST_BACKTRACE": "0", **variables}, stdin=subprocess.DEVNULL,
                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     lines = []

@@ -94,8 +94,8 @@ impl SubjectState {
     /// The configuration in scope, the level filled in. A subject's own is completed by the top level in some members,
     /// and by the server default in its level, as the reference does; any other stands as it is.
     pub(crate) fn config(&self, settings: &Settings) -> Config {
-        let mut config = match &self.head.config {
-            Some(own) => own.clone().completed_by(&self.shared.own.config.clone().unwrap_or_default()),
+        let mut config = match self.head.config.as_deref() {
+            Some(own) => own.clone().completed_by(&self.shared.own.config.as_deref().cloned().unwrap_or_default()),
             None => self.inherited_config(),
         };
         config.level = config.level.or(Some(settings.default_level));
@@ -104,13 +104,18 @@ impl SubjectState {
 
     /// The configuration in scope above the subject itself; empty where none is set.
     pub(crate) fn inherited_config(&self) -> Config {
-        self.middle().config.clone().or_else(|| self.shared.global.config.clone()).unwrap_or_default()
+        self.middle()
+            .config
+            .as_deref()
+            .cloned()
+            .or_else(|| self.shared.global.config.as_deref().cloned())
+            .unwrap_or_default()
     }
 
     /// What the configuration in scope adds to every schema.
     pub(crate) fn contract(&self) -> Contract<'_> {
-        let inherited = || self.middle().config.as_ref().or(self.shared.global.config.as_ref());
-        self.head.config.as_ref().or_else(inherited).map_or_else(Contract::default, Contract::of)
+        let inherited = || self.middle().config.as_deref().or(self.shared.global.config.as_deref());
+        self.head.config.as_deref().or_else(inherited).map_or_else(Contract::default, Contract::of)
     }
 
     /// The members of the configuration that the server acts on.

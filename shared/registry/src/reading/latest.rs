@@ -5,6 +5,7 @@ use crate::{Registry, RegistryError, VersionOptions, VersionedSchema};
 use futures_util::future::try_join;
 use registrar_model::Subject;
 use registrar_store::{Head, ProtocolStep, VersionRow};
+use std::pin::pin;
 
 /// The latest version beside the head that names it.
 pub(super) struct Latest {
@@ -33,7 +34,7 @@ impl Registry {
     }
 
     async fn head_and_highest(&self, subject: &Subject) -> Result<(Head, Option<VersionRow>), RegistryError> {
-        Ok(try_join(self.store.head(subject), self.store.highest_version(subject)).await?)
+        Ok(try_join(pin!(self.store.head(subject)), pin!(self.store.highest_version(subject))).await?)
     }
 
     /// The latest version, given the head and the highest row that were read side by side.
@@ -48,7 +49,13 @@ impl Registry {
                 head.latest == Some(row.version) && row.is_live(&head) && row.created_at_revision <= head.revision;
             self.store.confirms(ProtocolStep::LatestRead, newest)
         };
-        let row = highest.filter(is_latest);
+        let mut row = highest.filter(is_latest);
+        if let Some(found) = &mut row
+            && head.live > 0
+            && self.store.expand(found)?
+        {
+            return Ok(Latest { head, row });
+        }
         let mut read = Some((head, row));
         self.retry("read the latest version", || {
             let read = read.take();

@@ -7,6 +7,7 @@ use futures_util::future::try_join;
 use registrar_model::{ContextName, Guid, SchemaId, Subject};
 use registrar_store::{Head, Key, ProtocolStep, SchemaItem, StoreError, Usage};
 use std::collections::BTreeMap;
+use std::pin::pin;
 
 /// The schema of an id and a version that uses it, if they exist.
 type SchemaAndUsage = (Option<SchemaItem>, Option<Usage>);
@@ -72,7 +73,7 @@ impl Registry {
         let max_id = async {
             if query.fetch_max_id { Ok(Box::pin(self.store.last_id(scope.context())).await?) } else { Ok(None) }
         };
-        let (row, max_id) = try_join(self.told_row(usage.as_ref(), head), max_id).await?;
+        let (row, max_id) = try_join(pin!(self.told_row(usage.as_ref(), head)), max_id).await?;
         let mut content = schema.content;
         let tagged = self.tagged(scope.context(), &content, &query.find_tags).await?;
         content.text = self.render(scope.context(), &content, &query.format).await?;
@@ -100,7 +101,7 @@ impl Registry {
     async fn find_by_number(&self, id: SchemaId, query: &IdQuery) -> Result<Found, RegistryError> {
         let mut scope = IdScope::of(query);
         let read = async { Ok(self.schema_and_usage(&scope, id).await?) };
-        let ((mut schema, mut usage), mut head) = try_join(read, self.head_unless_aliased(&scope)).await?;
+        let ((mut schema, mut usage), mut head) = try_join(pin!(read), self.head_unless_aliased(&scope)).await?;
         if usage.is_none()
             && let IdScope::Preferably(subject) = &scope
         {
@@ -114,12 +115,15 @@ impl Registry {
                 usage = self.usage(&scope, id).await?;
             }
         }
-        let (mut read, mut reads_left) = (Some((schema, usage)), scope.reads());
-        let found = self.retry("find a version with an id", || {
-            reads_left -= 1;
-            self.settled_usage(&scope, id, read.take(), reads_left == 0)
-        });
-        match found.await? {
+        if schema.is_some() && usage.is_none() {
+            let (mut read, mut reads_left) = (Some((schema, usage)), scope.reads());
+            let found = self.retry("find a version with an id", || {
+                reads_left -= 1;
+                self.settled_usage(&scope, id, read.take(), reads_left == 0)
+            });
+            (schema, usage) = found.await?;
+        }
+        match (schema, usage) {
             (Some(schema), usage) if usage.is_some() || !matches!(scope, IdScope::Exactly(_)) => {
                 Ok(Found { scope, schema, usage, head })
             }
@@ -148,7 +152,7 @@ impl Registry {
     ) -> Result<SchemaAndUsage, Stop> {
         let (schema, usage) = match read {
             Some(read) => read,
-            None => Box::pin(self.schema_and_usage(scope, id)).await?,
+            None => self.schema_and_usage(scope, id).await?,
         };
         let is_settled = schema.is_none() || usage.is_some() || is_last;
         confirm(self.store.confirms(ProtocolStep::UserAgain, is_settled))?;
@@ -156,7 +160,7 @@ impl Registry {
     }
 
     async fn schema_and_usage(&self, scope: &IdScope, id: SchemaId) -> Result<SchemaAndUsage, StoreError> {
-        try_join(self.store.schema(scope.context(), id), self.usage(scope, id)).await
+        try_join(pin!(self.store.schema(scope.context(), id)), pin!(self.usage(scope, id))).await
     }
 
     async fn usage(&self, scope: &IdScope, id: SchemaId) -> Result<Option<Usage>, StoreError> {

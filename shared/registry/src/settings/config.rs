@@ -30,7 +30,7 @@ impl Registry {
         if state.head.config.is_none() && !default_to_global && !subject.context().is_global() {
             return Err(RegistryError::ConfigNotSet(subject.clone()));
         }
-        let own = state.head.config.clone().filter(|_| !default_to_global);
+        let own = state.head.config.as_deref().cloned().filter(|_| !default_to_global);
         let in_force = || if default_to_global { state.config(&self.settings) } else { Config::default() };
         Ok(self.with_level(own.unwrap_or_else(in_force)))
     }
@@ -41,11 +41,11 @@ impl Registry {
         settings: &ScopeSettings,
         default_to_global: bool,
     ) -> Result<Config, RegistryError> {
-        let own = if default_to_global { settings.own_in_force() } else { settings.own().config.clone() };
+        let own = if default_to_global { settings.own_in_force() } else { settings.own().config.as_deref().cloned() };
         if let (None, SettingTarget::Context(subject), false) = (&own, target, default_to_global) {
             return Err(RegistryError::ConfigNotSet(subject.clone()));
         }
-        let inherited = || settings.global().config.clone().filter(|_| default_to_global);
+        let inherited = || settings.global().config.as_deref().cloned().filter(|_| default_to_global);
         Ok(self.with_level(own.or_else(inherited).unwrap_or_default()))
     }
 
@@ -94,7 +94,7 @@ impl Registry {
     ) -> Result<ConfigChange, Stop> {
         let SettingTarget::Subject(subject) = target else {
             let settings = self.scope_settings(target).await?;
-            let old = settings.own().config.clone();
+            let old = settings.own().config.as_deref().cloned();
             let new = change(old.clone());
             check_size(new.as_ref())?;
             let changes = new.is_some() || old.is_some();
@@ -105,12 +105,12 @@ impl Registry {
             }
             if changes {
                 let stored = new.clone();
-                self.change_scope(settings, |part| part.config = stored).await?;
+                self.change_scope(settings, |part| part.config = stored.map(Box::new)).await?;
             }
             return Ok(ConfigChange { old, new });
         };
         let state = self.subject_state(subject).await?;
-        let old = state.head.config.clone();
+        let old = state.head.config.as_deref().cloned();
         let new = change(old.clone());
         check_size(new.as_ref())?;
         if new.is_none() && old.is_none() {

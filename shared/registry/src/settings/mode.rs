@@ -66,7 +66,7 @@ impl Registry {
         if state.head.mode == mode {
             return Ok(());
         }
-        self.write_settings(&state, state.head.config.as_ref(), mode).await
+        self.write_settings(&state, state.head.config.as_deref(), mode).await
     }
 
     /// Removes a mode; answers the one before, `None` if none was set.
@@ -107,7 +107,7 @@ impl Registry {
         let state = self.subject_state(subject).await?;
         let old = state.head.mode;
         if old.is_some() {
-            self.write_settings(&state, state.head.config.as_ref(), None).await?;
+            self.write_settings(&state, state.head.config.as_deref(), None).await?;
         }
         Ok(old)
     }

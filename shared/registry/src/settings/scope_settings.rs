@@ -36,8 +36,8 @@ impl ScopeSettings {
 
     /// The target's own configuration as it is in force.
     pub(crate) fn own_in_force(&self) -> Option<Config> {
-        let top = self.shared.as_ref().unwrap_or(&self.item).own.config.clone();
-        self.own().config.clone().map(|own| own.completed_by(&top.unwrap_or_default()))
+        let top = self.shared.as_ref().unwrap_or(&self.item).own.config.as_deref().cloned();
+        self.own().config.as_deref().cloned().map(|own| own.completed_by(&top.unwrap_or_default()))
     }
 
     /// The revision of the scope's settings after a change.

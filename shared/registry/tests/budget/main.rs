@@ -2,7 +2,6 @@
 //! the table, and fails if a row is over its budget.
 
 #![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a test fails by panicking and prints its figures")]
-#![expect(clippy::large_futures, reason = "a test may copy a few kilobytes")]
 
 mod rows;
 mod surface;

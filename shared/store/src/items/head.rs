@@ -50,8 +50,8 @@ pub struct Head {
     pub associations: u64,
     /// How many of them are STRONG: one at most, unless something is wrong.
     pub strong: u64,
-    /// The subject's own configuration.
-    pub config: Option<Config>,
+    /// The subject's own configuration. Boxed, because it is large and rare, and every operation moves heads around.
+    pub config: Option<Box<Config>>,
     /// The subject's own mode.
     pub mode: Option<Mode>,
 }
@@ -59,7 +59,7 @@ pub struct Head {
 impl Head {
     /// The alias in the subject's own configuration.
     pub fn alias(&self) -> Option<&str> {
-        self.config.as_ref().and_then(Config::alias)
+        self.config.as_deref().and_then(Config::alias)
     }
 
     pub(crate) fn decode(item: Option<&Item>, vault: &Vault<'_>) -> Result<Self, StoreError> {
@@ -67,7 +67,7 @@ impl Head {
         // In the order of the stored names.
         Ok(Self {
             associations: item.count(ASSOCIATIONS)?,
-            config: item.optional_binary(CONFIG)?.map(|bytes| decode_config(bytes, vault)).transpose()?,
+            config: item.optional_binary(CONFIG)?.map(|bytes| decode_config(bytes, vault).map(Box::new)).transpose()?,
             deleted_through: item.count(DELETED_THROUGH)?,
             incoming_references: item.count(INCOMING_REFERENCES)?,
             incoming_references_revision: item.count(INCOMING_REFERENCES_REVISION)?,

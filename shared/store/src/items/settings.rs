@@ -16,7 +16,7 @@ pub(crate) const GLOBAL_MODE: &str = "gm";
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SettingsPart {
     /// The configuration set there.
-    pub config: Option<Config>,
+    pub config: Option<Box<Config>>,
     /// The mode set there.
     pub mode: Option<Mode>,
 }
@@ -38,7 +38,10 @@ impl SettingsItem {
         let part = |part, config, mode| {
             let vault = Vault { keys, place: SealPlace::Scope(scope, part) };
             Ok::<_, StoreError>(SettingsPart {
-                config: item.optional_binary(config)?.map(|bytes| decode_config(bytes, &vault)).transpose()?,
+                config: item
+                    .optional_binary(config)?
+                    .map(|bytes| decode_config(bytes, &vault).map(Box::new))
+                    .transpose()?,
                 mode: decode_mode(&item, mode)?,
             })
         };
