@@ -1,6 +1,7 @@
 //! A table behind an [`ItemCache`].
 
 use crate::cache::{ItemCache, Question};
+use crate::fairness::charged;
 use registrar_store::table::{
     Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Table, Transaction, Write,
 };
@@ -26,7 +27,7 @@ impl Cached {
             found.push(kept.map_or(Found::Unread, Found::from));
         }
         if missed.is_empty() {
-            return Ok(found);
+            return Ok(charged(found).await);
         }
         let rest: Vec<Address> = missed.iter().map(|&(at, _)| addresses[at].clone()).collect();
         let read = self.table.read(&rest, Consistency::Strong).await?;

@@ -78,10 +78,14 @@ impl DataDir {
         if !has_database(&dir)? {
             return Err(OpenError::unusable(&dir, "holds no data of registrar"));
         }
-        match OpenOptions::new().write(true).open(dir.join(LOCK)) {
-            Err(e) if forbids_writing(&e) => Self::claim_to_read(dir),
-            _ => Ok(Self { dir, read_only: false, _lock: None }),
+        if OpenOptions::new().write(true).open(dir.join(LOCK)).is_err_and(|e| forbids_writing(&e)) {
+            match Self::claim_to_read(dir.clone()) {
+                // Another user's server runs, so the files of its log are there.
+                Err(error) if error.is_in_use() => {}
+                claimed => return claimed,
+            }
         }
+        Ok(Self { dir, read_only: false, _lock: None })
     }
 
     pub(crate) const fn is_read_only(&self) -> bool {

@@ -1,6 +1,7 @@
 //! The table in a folder: one writer, and readers beside it.
 
 use crate::data_dir::{DataDir, Format};
+use crate::fairness::charged;
 use crate::group::Decided;
 use crate::readers::Readers;
 use crate::writer::{self, Plan, Writer};
@@ -86,7 +87,7 @@ fn start_writer(dir: &DataDir) -> Result<Writer, OpenError> {
 
 impl Table for Folder {
     fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
-        Box::pin(async { self.readers.with(|db| sql::read(db, addresses)) })
+        Box::pin(async { Ok(charged(self.readers.with(|db| sql::read(db, addresses))?).await) })
     }
 
     fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {

@@ -12,6 +12,7 @@ mod cached;
 mod data_dir;
 mod disk;
 mod error;
+mod fairness;
 mod folder;
 mod group;
 mod memory;

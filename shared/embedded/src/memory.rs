@@ -1,6 +1,7 @@
 //! The table in memory.
 
 use crate::disk::failure;
+use crate::fairness::charged;
 use crate::group::{self, Decided};
 use crate::{OpenError, lock, sql};
 use registrar_store::StoreError;
@@ -36,7 +37,10 @@ impl Memory {
 
 impl Table for Memory {
     fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
-        Box::pin(async { Ok(sql::read(&lock(&self.0), addresses).map_err(failure)?) })
+        Box::pin(async {
+            let found = sql::read(&lock(&self.0), addresses).map_err(failure)?;
+            Ok(charged(found).await)
+        })
     }
 
     fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {

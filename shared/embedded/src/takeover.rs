@@ -12,18 +12,24 @@ use rusqlite::Connection;
 use serde_json::Value as Json;
 use std::error::Error;
 use std::fs::{self, File};
-use std::io;
+use std::io::{self, Read as _};
 use std::path::Path;
 
 const COPY: &str = "items.new";
 const READ_ONLY: &str = "has the format of registrar 0.1.0 and is read-only; start `registrar serve` once with the right \
     to write to it, or on a copy, to take it over";
 
+const SERVED: &str = "has the format of registrar 0.1.0, but its items.db was used since; write `registrar-data 2` into \
+    the format file to go on with items.db, or move items.db* away to take over registrar.db again";
+
 type Step<T> = Result<T, Box<dyn Error>>;
 
 pub(crate) fn take_over(dir: &DataDir) -> Result<(), OpenError> {
     if dir.is_read_only() {
         return Err(OpenError::unusable(dir.path(), READ_ONLY));
+    }
+    if was_served(&dir.database()).map_err(|error| OpenError::io(&dir.database(), "read the file", error))? {
+        return Err(OpenError::unusable(dir.path(), SERVED));
     }
     tracing::info!(folder = %dir.path().display(), "taking over the data of registrar 0.1.0");
     let copy = dir.path().join(COPY);
@@ -38,6 +44,18 @@ pub(crate) fn take_over(dir: &DataDir) -> Result<(), OpenError> {
     dir.write_format()?;
     tracing::info!(items, "taken over; registrar.db is no longer used");
     Ok(())
+}
+
+/// Whether a database may have writes that the old one lacks. A copy that a stopped takeover has left was never opened by the
+/// writer, so its header does not name a write-ahead log.
+fn was_served(file: &Path) -> io::Result<bool> {
+    const WRITE_VERSION: usize = 18;
+    const WITH_LOG: u8 = 2;
+    let mut header = [0; WRITE_VERSION + 1];
+    if file.try_exists()? {
+        File::open(file)?.read_exact(&mut header)?;
+    }
+    Ok(header[WRITE_VERSION] == WITH_LOG)
 }
 
 /// Returns the number of items.

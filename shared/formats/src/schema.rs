@@ -94,7 +94,8 @@ impl Schema {
         let repeated = match self {
             Self::Avro(schema) => schema.name_bytes(),
             Self::Json(schema) => schema.model_bytes(),
-            Self::Protobuf(_) => 0,
+            // Nested values of options take the most.
+            Self::Protobuf(_) => 2 * GROWTH * source_bytes,
         };
         GROWTH * source_bytes + self.text().len() + 2 * repeated
     }

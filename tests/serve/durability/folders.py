@@ -73,15 +73,19 @@ def takeover():
             checks.equal(Http(server.url).get("/subjects/m/versions").json, [1], "it is taken over only once")
 
 
+def unprivileged(work, *arguments):
+    """Runs the program, as nobody if this is root. That user may not reach the program where it is built."""
+    os.chmod(work, 0o777)
+    return subprocess.run([shutil.copy(binary(), work), *arguments], capture_output=True, text=True, timeout=60,
+                          user=NOBODY if os.geteuid() == 0 else None)
+
+
 def read_only_old_folder():
     with tempfile.TemporaryDirectory() as work:
-        os.chmod(work, 0o755)
         data = shutil.copytree(FIXTURE, Path(work) / "data")
         for path in [*data.iterdir(), data]:
             path.chmod(0o555)
-        # Root ignores permissions, and another user may not reach the program where it is built.
-        ended = subprocess.run([shutil.copy(binary(), work), "serve", *ANY, "--data", data], capture_output=True, text=True,
-                               timeout=60, user=NOBODY if os.geteuid() == 0 else None)
+        ended = unprivileged(work, "serve", *ANY, "--data", data)
         checks.true(ended.returncode == 1 and "once with the right to write" in ended.stderr,
                     "a read-only start says what to do", ended.stderr)
         data.chmod(0o755)
@@ -101,7 +105,7 @@ def backup_beside_writers():
             writers = [pool.submit(write, server.url, writer) for writer in range(4)]
             checks.true(all(progress.acquire(timeout=60) for _ in range(200)), "writers are at work")
             before = dict(acknowledged)
-            copied = subprocess.run([binary(), "backup", "--data", work + "/data", work + "/copy"], capture_output=True, text=True)
+            copied = unprivileged(work, "backup", "--data", work + "/data", work + "/copy")
             done.set()
         checks.equal([writer.exception() for writer in writers], [None] * 4, "no write fails during a backup")
         checks.true(copied.returncode == 0 and "items copied" in copied.stdout, "a running folder is copied", copied.stderr)

@@ -41,6 +41,19 @@ def checks_that_take_long(http, attack):
         for path in ("/compatibility/subjects/%s/versions?verbose=true" % subject, "/subjects/%s/versions?normalize=false" % subject):
             bads.append(Bad(what, request("POST", path, {"schemaType": kind, "schema": new}), {200, 409, 422}))
     attack.kind("checks that take long", bads, threads=8)
+    attack.kind("small texts with large trees", list(large_trees(http)))
+
+
+def large_trees(http):
+    """Checks of different texts, each short enough for the cache of parsed schemas."""
+    repeated = {"type": ["object"] * 700, "required": [str(number) for number in range(1200)]}
+    options = "option (a)={a:[%s]};" % ",".join(["{a{a{a:1}}}"] * 1500)
+    for kind, text in (("JSON", lambda n: json.dumps({"title": str(n), **repeated})),
+                       ("PROTOBUF", lambda n: 'syntax="proto3"; message A%d {} %s' % (n, options))):
+        path = "/subjects/tree-%s/versions" % kind
+        checks.equal(http.post(path, {"schemaType": kind, "schema": text(0)}).status, 200, "registered: a large tree of " + kind)
+        for number in range(40):
+            yield Bad("a large tree", request("POST", "/compatibility" + path, {"schemaType": kind, "schema": text(number)}), 200)
 
 
 def large_answers(http, attack):

@@ -75,3 +75,15 @@ async fn no_thread_reads_less_than_was_acknowledged_or_read_before() {
         reader.await.unwrap();
     }
 }
+
+#[tokio::test]
+async fn a_request_of_many_reads_lets_others_run() {
+    let folder = Folder::open(&scratch("fair")).unwrap();
+    for table in [&cached(Memory::new().unwrap()) as &dyn Table, &Memory::new().unwrap(), &folder] {
+        let other = tokio::spawn(async {});
+        for _ in 0..300 {
+            counts(table, "a").await;
+        }
+        assert!(other.is_finished(), "{table:?}");
+    }
+}

@@ -134,3 +134,13 @@ fn a_backup_needs_data_and_overwrites_nothing() {
     assert_eq!(backup(&dir, &to).unwrap(), 0);
     assert!(refusal(&dir, &to).contains("is not empty") && refusal(&dir, &dir).contains("is not empty"));
 }
+
+#[tokio::test]
+async fn a_second_takeover_does_not_overwrite_newer_data() {
+    let dir = old_folder("twice");
+    Folder::open(&dir).unwrap().commit(&count_up("new", 0)).await.unwrap();
+    fs::write(dir.join("format"), "registrar-data 1\n").unwrap();
+    assert!(refusal(&dir).contains("items.db was used since"));
+    fs::write(dir.join("format"), "registrar-data 2\n").unwrap();
+    assert_eq!(counts(&Folder::open(&dir).unwrap(), "new").await, [1; 2]);
+}

@@ -142,10 +142,15 @@ impl Builder<'_, '_> {
         if value.kind() != JsonKind::Array {
             return Err(reader.expected(value, "a string or an array"));
         }
-        let mut branches = Vec::new();
+        // A repeated name shares its node. Otherwise each repetition would copy all rules of the schema.
+        let (mut branches, mut nodes) = (Vec::new(), std::collections::HashMap::new());
         for item in value.items() {
-            let kind = self.of_type(item, reader.string(item)?)?;
-            branches.push(self.loader.push(kind));
+            let name = reader.string(item)?;
+            if !nodes.contains_key(name) {
+                let kind = self.of_type(item, name)?;
+                nodes.insert(name, self.loader.push(kind));
+            }
+            branches.push(nodes[name]);
         }
         Ok(Some(SchemaKind::combined(Criterion::Any, false, branches)))
     }

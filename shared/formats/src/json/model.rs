@@ -208,15 +208,21 @@ impl Graph {
 impl Node {
     /// Its size with the texts that may repeat other parts of the document.
     pub(super) fn bytes(&self) -> usize {
-        let Notes { id, default, .. } = self.notes.as_deref().unwrap_or(&NO_NOTES);
+        /// A name in a list or a set of the rules.
+        const ENTRY_BYTES: usize = 48;
+        let Notes { id, title, description, default } = self.notes.as_deref().unwrap_or(&NO_NOTES);
+        let notes: usize = [id, title, description].into_iter().flatten().map(String::len).sum();
         let values = match &self.kind {
             SchemaKind::Enum(values) => values.iter().map(String::len).sum(),
             SchemaKind::Const(text) | SchemaKind::MetaSchema(text) => text.len(),
+            SchemaKind::String(rules) => rules.pattern.as_ref().map_or(0, String::len),
+            SchemaKind::Object(_) => size_of::<ObjectRules>(),
             _ => 0,
         };
         size_of::<Self>()
             + values
-            + id.as_ref().map_or(0, String::len)
+            + notes
+            + ENTRY_BYTES * self.kind.size()
             + default.as_ref().map_or(0, |value| value.text.len())
     }
 

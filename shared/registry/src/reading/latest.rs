@@ -1,5 +1,6 @@
 //! The latest version of a subject: the highest live one.
 
+use super::AT_A_TIME;
 use crate::retry::Stop;
 use crate::{Registry, RegistryError, VersionOptions, VersionedSchema};
 use futures_util::future::try_join;
@@ -92,6 +93,9 @@ impl Registry {
         self.check_alias(subject, &head)?;
         if rows.is_empty() {
             return Err(self.no_schema(subject, &head, options.deleted).await);
+        }
+        if rows.iter().filter(|row| !row.is_whole()).count() > AT_A_TIME {
+            self.admit_long().await;
         }
         self.fill_contents(rows.iter_mut().map(|row| (subject.context().clone(), row))).await?;
         let has_all = |row: &VersionRow| {
