@@ -1,5 +1,6 @@
 //! Contexts and subjects.
 
+use std::borrow::Cow;
 use std::fmt;
 
 /// Longest subject name and longest context name, in bytes of their escaped key form. `DynamoDB` allows 1,024 bytes of
@@ -10,22 +11,22 @@ const GLOBAL: &str = ".__GLOBAL";
 
 /// A namespace of ids and subjects: a dot, then anything but a colon. `.` alone is the default context.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct ContextName(String);
+pub struct ContextName(Cow<'static, str>);
 
 impl ContextName {
     /// The context of a subject without a context in its text.
     pub fn default_context() -> Self {
-        Self(".".to_owned())
+        Self(".".into())
     }
 
     /// The scope of settings shared by all contexts; it holds no subjects.
     pub fn global() -> Self {
-        Self(GLOBAL.to_owned())
+        Self(GLOBAL.into())
     }
 
     /// `None` unless the name starts with a dot and holds no colon.
     pub fn parse(name: &str) -> Option<Self> {
-        (name.starts_with('.') && !name.contains(':')).then(|| Self(name.to_owned()))
+        (name.starts_with('.') && !name.contains(':')).then(|| Self(name.to_owned().into()))
     }
 
     /// Reads a context as paths name it (rest-api.md §2.4): `ctx`, `.ctx` or `:.ctx:`. `None` if a colon is left.
@@ -82,7 +83,7 @@ impl Subject {
             return Self::new(ContextName::default_context(), text);
         };
         let (context, name) = rest.split_once(':').unwrap_or((rest, ""));
-        Self::new(ContextName(context.to_owned()), name)
+        Self::new(ContextName(context.to_owned().into()), name)
     }
 
     /// Its context.

@@ -37,6 +37,7 @@ impl<'a> Attributes<'a> {
         self.item.sort_key()
     }
 
+    #[inline]
     pub(crate) fn get(&self, name: &'static str) -> Option<Value<'a>> {
         let (last, rest) = self.passed.get();
         let mut rest = if last.bytes().lt(name.bytes()) { rest } else { self.item.packed() };
@@ -54,10 +55,12 @@ impl<'a> Attributes<'a> {
     }
 
     /// A number that must be there and fit.
+    #[inline]
     pub(crate) fn number<N: TryFrom<u64>>(&self, name: &'static str) -> Result<N, StoreError> {
         self.optional_number(name)?.ok_or_else(|| wrong(name, None))
     }
 
+    #[inline]
     pub(crate) fn optional_number<N: TryFrom<u64>>(&self, name: &'static str) -> Result<Option<N>, StoreError> {
         let Some(value) = self.get(name) else { return Ok(None) };
         let Value::Number(number) = value else { return Err(wrong(name, Some(value))) };
@@ -66,11 +69,13 @@ impl<'a> Attributes<'a> {
     }
 
     /// A number that counts as 0 where it is absent.
+    #[inline]
     pub(crate) fn count(&self, name: &'static str) -> Result<u64, StoreError> {
         Ok(self.optional_number(name)?.unwrap_or(0))
     }
 
     /// A flag that counts as false where it is absent.
+    #[inline]
     pub(crate) fn flag(&self, name: &'static str) -> Result<bool, StoreError> {
         match self.get(name) {
             None => Ok(false),
@@ -83,6 +88,7 @@ impl<'a> Attributes<'a> {
         self.optional_binary(name)?.ok_or_else(|| wrong(name, None))
     }
 
+    #[inline]
     pub(crate) fn optional_binary(&self, name: &'static str) -> Result<Option<&'a [u8]>, StoreError> {
         match self.get(name) {
             None => Ok(None),
@@ -102,6 +108,7 @@ impl<'a> Attributes<'a> {
 }
 
 /// An attribute that is missing or not what this version writes.
+#[cold]
 pub(crate) fn wrong(name: &str, found: Option<Value<'_>>) -> StoreError {
     StoreError::Broken(found.map_or_else(
         || format!("attribute {name} is missing"),

@@ -149,7 +149,11 @@ impl Store {
         loop {
             let page = self.shared.table.range(range, self.consistency()).await?;
             limits::check_page(range, &page)?;
-            items.extend(page.items);
+            if items.is_empty() {
+                *items = page.items;
+            } else {
+                items.extend(page.items);
+            }
             if page.next.is_none() || range.limit.is_some_and(|limit| items.len() >= limit) {
                 return Ok(());
             }

@@ -21,6 +21,13 @@ pub(super) fn schema_text<S: Serializer>(text: &str, serializer: S) -> Result<S:
     if has_controls { serializer.serialize_str(text) } else { serializer.serialize_bytes(text.as_bytes()) }
 }
 
+/// How many backslashes stand before each byte.
+static BACKSLASHES: [u8; 256] = {
+    let mut counts = [0; 256];
+    (counts[b'"' as usize], counts[b'\\' as usize]) = (1, 1);
+    counts
+};
+
 struct BytesAsText;
 
 impl Formatter for BytesAsText {
@@ -30,7 +37,7 @@ impl Formatter for BytesAsText {
             // A byte that needs an escape leaves one backslash standing before it.
             let (mut escaped, mut end) = ([b'\\'; 256], 0_u8);
             for &byte in part {
-                end += u8::from(byte == b'"') + u8::from(byte == b'\\');
+                end += BACKSLASHES[usize::from(byte)];
                 escaped[usize::from(end)] = byte;
                 end += 1;
             }

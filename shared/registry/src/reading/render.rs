@@ -6,19 +6,20 @@ use registrar_model::{ContextName, Reference, SchemaContent, Subject};
 use registrar_store::VersionRow;
 
 impl Registry {
-    /// The text of a content in a format; an empty format is the text as it is stored (rest-api.md §6.11).
+    /// Gives a content its text in a format; an empty format is the text as it is stored (rest-api.md §6.11).
     pub(crate) async fn render(
         &self,
         context: &ContextName,
-        content: &SchemaContent,
+        content: &mut SchemaContent,
         format: &str,
-    ) -> Result<String, RegistryError> {
+    ) -> Result<(), RegistryError> {
         // Large texts are copied and written into answers one at a time.
         self.admit(content.text.len()).await;
-        if format.trim().is_empty() {
-            return Ok(content.text.clone());
+        if !format.trim().is_empty() {
+            let schema = Box::pin(self.stored(context, content)).await?.schema()?;
+            content.text = schema.formatted(format.trim());
         }
-        Ok(self.stored(context, content).await?.schema()?.formatted(format.trim()))
+        Ok(())
     }
 
     /// The answer for a row, whose content must be filled in.
@@ -30,7 +31,7 @@ impl Registry {
         format: &str,
     ) -> Result<VersionedSchema, RegistryError> {
         let mut content = row.content.take().ok_or_else(|| no_content(&row))?;
-        content.text = self.render(subject.context(), &content, format).await?;
+        self.render(subject.context(), &mut content, format).await?;
         Ok(VersionedSchema {
             subject: subject.clone(),
             version: row.version,

@@ -76,7 +76,7 @@ impl Registry {
         let (row, max_id) = try_join(pin!(self.told_row(usage.as_ref(), head)), max_id).await?;
         let mut content = schema.content;
         let tagged = self.tagged(scope.context(), &content, &query.find_tags).await?;
-        content.text = self.render(scope.context(), &content, &query.format).await?;
+        self.render(scope.context(), &mut content, &query.format).await?;
         if query.reference_format == "qualified" {
             qualify(&mut content.references, scope.context());
         }
@@ -94,8 +94,9 @@ impl Registry {
 
     /// The text of a schema by its id, in one round trip.
     pub async fn text_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<String, RegistryError> {
-        let Found { scope, schema, .. } = self.find_by_number(id, query).await?;
-        self.render(scope.context(), &schema.content, &query.format).await
+        let Found { scope, mut schema, .. } = self.find_by_number(id, query).await?;
+        self.render(scope.context(), &mut schema.content, &query.format).await?;
+        Ok(schema.content.text)
     }
 
     async fn find_by_number(&self, id: SchemaId, query: &IdQuery) -> Result<Found, RegistryError> {
@@ -192,7 +193,7 @@ impl Registry {
             let (Some(schema), usage) = self.schema_and_usage(&scope, id).await? else { continue };
             let row = self.told_row(usage.as_ref(), None).await?;
             let mut content = schema.content;
-            content.text = self.render(scope.context(), &content, format).await?;
+            self.render(scope.context(), &mut content, format).await?;
             return Ok(SchemaById {
                 subject: None,
                 version: None,

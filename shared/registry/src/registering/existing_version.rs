@@ -97,7 +97,7 @@ impl Registry {
         let subject = &read.state.subject;
         let row = self.found_row(subject, found).await?;
         let mut content = row.content.ok_or(InvalidSchema::Empty)?;
-        content.text = self.render(subject.context(), &content, &options.format).await?;
+        self.render(subject.context(), &mut content, &options.format).await?;
         Ok(Registered {
             id: row.id,
             version: row.version,

@@ -55,8 +55,8 @@ pub struct VersionRow {
     pub targets: Vec<Target>,
     /// The content, once it has been read: from the row itself if it is small, else from the schema item.
     pub content: Option<SchemaContent>,
-    /// The compressed content of a small schema. It is expanded on demand, since a list of versions does not need it.
-    body: Option<Vec<u8>>,
+    /// The item, if it has the body of a small schema. That is expanded on demand, since a list of versions does not need it.
+    whole: Option<Item>,
 }
 
 /// A version that another refers to.
@@ -71,11 +71,11 @@ pub struct Target {
 }
 
 impl VersionRow {
-    pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
-        let item = Attributes::of(item);
+    pub(crate) fn decode(stored: &Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(stored);
         // In the order of the stored names.
         Ok(Self {
-            body: item.optional_binary(BODY)?.map(<[u8]>::to_vec),
+            whole: item.optional_binary(BODY)?.map(|_| stored.clone()),
             created_at_revision: item.number(CREATED_AT_REVISION)?,
             discriminator: decode_discriminator(&item)?,
             deleted: item.flag(DELETED)?,
@@ -96,14 +96,18 @@ impl VersionRow {
     /// Expands the content in the row; false if the content is in the schema item.
     pub(crate) fn expand(&mut self, store: &Store) -> Result<bool, StoreError> {
         if self.content.is_none() {
-            self.content = self.body.as_deref().map(|body| store.content(body, self.hash)).transpose()?;
+            self.content = self
+                .whole
+                .as_ref()
+                .map(|item| store.content(Attributes::of(item).binary(BODY)?, self.hash))
+                .transpose()?;
         }
         Ok(self.content.is_some())
     }
 
     /// Whether the row carries its content itself.
     pub fn is_whole(&self) -> bool {
-        self.body.is_some()
+        self.whole.is_some()
     }
 
     /// Whether the version is live at the moment of `head`.
