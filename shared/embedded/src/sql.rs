@@ -6,7 +6,8 @@ use rusqlite::{CachedStatement, Connection, Error, OptionalExtension, Result, Ro
 
 /// With row ids, the keys are an index apart from the items. So a search passes no large item, and new items are appended.
 /// `SQLite` compares texts by their bytes, as DynamoDB does.
-const CREATE: &str = "CREATE TABLE IF NOT EXISTS items (pk TEXT NOT NULL, sk TEXT NOT NULL, attributes BLOB NOT NULL, PRIMARY KEY (pk, sk))";
+const CREATE: &str = "CREATE TABLE IF NOT EXISTS items \
+    (pk TEXT NOT NULL, sk TEXT NOT NULL, attributes BLOB NOT NULL, PRIMARY KEY (pk, sk))";
 const GET: &str = "SELECT attributes FROM items WHERE pk = ? AND sk = ?";
 const PUT: &str = "INSERT INTO items VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET attributes = ?3";
 const DELETE: &str = "DELETE FROM items WHERE pk = ? AND sk = ?";

@@ -170,7 +170,7 @@ pub(super) fn unparsable(posted: Posted, details: String) -> RegistryError {
     InvalidSchema::Unparsable { request: Box::new(posted), details }.into()
 }
 
-/// For the message alone, which has "null" for a text that is absent.
+/// For a message about references that do not resolve, which has "null" for a text that is absent.
 fn posted_references(request: &SchemaRequest) -> Vec<Reference> {
     let posted = request.references.iter();
     let printed = |text: &Option<String>| text.clone().unwrap_or_else(|| "null".to_owned());

@@ -1,6 +1,6 @@
 //! The schedule explorer: does an order of whole operations explain what the clients saw?
 //!
-//! Several clients use the real registry over the embedded database. Every DynamoDB call waits for a turn ([`turns`]),
+//! Several clients use the real registry over one table ([`ground`]). Every call waits for a turn ([`turns`]),
 //! and a batch of reads is as many calls as it has items ([`parts`]), because DynamoDB promises no more. A
 //! [`Scheduler`](schedule::Scheduler) gives the turns in an order that follows from a seed, and may let a client die at
 //! any of them. Afterwards the operations run one after the other, on another registry, in every order that their times
