@@ -42,7 +42,8 @@ impl Audit {
         }
         let counters = self.store.counters(context).await?;
         for &id in contents.keys() {
-            let passed = counters.iter().any(|counter| counter.has_passed(id));
+            // No counter gives out 0, and an import of it counts as 1 (`Store::raise_counter`).
+            let passed = counters.iter().any(|counter| counter.has_passed(id.max(SchemaId::FIRST)));
             report.require(passed, || format!("no counter has passed id {id}: {counters:?}"));
         }
         for counter in counters {
