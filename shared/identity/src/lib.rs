@@ -12,7 +12,7 @@ pub use certificate::{CertificateRules, certificate_from_pem};
 pub use files::{FileStamp, read_certificates, read_secret_file};
 pub use htpasswd::Htpasswd;
 pub use https::{Poster, client_tls, read_roots, with_causes};
-pub use token::{Fetch, Fetching, Issuers};
+pub use token::{Exchange, Exchanging, Fetch, Fetching, IssuerAnswer, Issuers, SignInAttempt};
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};

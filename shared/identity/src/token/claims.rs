@@ -53,13 +53,19 @@ impl ClaimRules {
         if !texts(claim(claims, &self.audience_claim)).any(|named| self.audiences.iter().any(|own| own == named)) {
             return Err(Refused::Invalid("the token is for another audience"));
         }
+        let mut principal = self.identity(claims)?;
+        principal.grants = self.grants(claims);
+        Ok(principal)
+    }
+
+    /// Returns the subject with its groups and attributes, and without roles. The caller checks the audience.
+    pub(super) fn identity(&self, claims: &Value) -> Result<Principal, Refused> {
         let prefixed = |name| format!("{}:{name}", self.name);
         let subject = claim(claims, &self.subject_claim).as_str().filter(|subject| !subject.is_empty());
         let mut principal = subject
             .and_then(|subject| Principal::new(AuthMethod::Jwt, &prefixed(subject)))
             .ok_or(Refused::Invalid("the token has no valid subject"))?
             .in_groups(texts(claim(claims, &self.groups_claim)).map(prefixed));
-        principal.grants = self.grants(claims);
         principal.attributes = self
             .attributes
             .iter()

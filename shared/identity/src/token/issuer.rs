@@ -1,11 +1,12 @@
 //! One member of `REGISTRAR_ISSUERS`.
 
-use super::claims::{ClaimRules, texts};
-use super::compact::Algorithm;
+use super::claims::{ClaimRules, Lifetime, texts};
+use super::compact::{Algorithm, Token};
 use super::fetch::{self, Fetch};
 use super::jwks;
 use super::key::{self, KeySet};
 use super::remote_keys::RemoteKeys;
+use super::sign_in::{SignInClient, SignInSetting};
 use crate::files::read_file;
 use crate::{Refused, lock, read_roots, read_secret_file};
 use http::Uri;
@@ -42,11 +43,13 @@ pub(super) struct IssuerSetting {
     scopes: Option<BTreeMap<String, Vec<String>>>,
     skew_seconds: Option<u32>,
     max_key_age_seconds: Option<u32>,
+    sign_in: Option<SignInSetting>,
 }
 
 pub(super) struct Issuer {
     pub(super) iss: String,
     pub(super) claims: ClaimRules,
+    pub(super) sign_in: Option<SignInClient>,
     source: KeySource,
 }
 
@@ -62,6 +65,7 @@ impl Issuer {
         Ok(Self {
             claims: setting.claim_rules().map_err(named)?,
             source: setting.key_source(fetch).map_err(named)?,
+            sign_in: setting.sign_in_client().map_err(named)?,
             iss: setting.issuer,
         })
     }
@@ -75,6 +79,17 @@ impl Issuer {
             *lock(keys) = Some(key::from_secret(secret).map_err(|error| format!("{arn}: {error}"))?);
         }
         Ok(())
+    }
+
+    /// Checks the signature and the times of a token. Returns the keys that counted, and the lifetime.
+    pub(super) async fn verify(&self, token: &Token<'_>, now: SystemTime) -> Result<(KeySet, Lifetime), Refused> {
+        let keys = self.keys(token.kid.as_deref(), now).await?;
+        if !keys.iter().any(|key| key.has_signed(token)) {
+            return Err(Refused::Invalid("no key of the issuer has signed the token"));
+        }
+        let lifetime = self.claims.lifetime(&token.claims)?;
+        lifetime.check(now)?;
+        Ok((keys, lifetime))
     }
 
     /// Returns the keys that count now. A `kid` that they lack may cause a fetch.
@@ -121,6 +136,11 @@ impl IssuerSetting {
         scopes.iter().map(|(scope, roles)| Ok((scope.clone(), grants(roles)?))).collect()
     }
 
+    fn sign_in_client(&self) -> Result<Option<SignInClient>, String> {
+        let client = self.sign_in.as_ref().map(|setting| setting.client(self.ca_file.as_deref()));
+        client.transpose().map_err(|error| format!("signIn: {error}"))
+    }
+
     fn key_source(&self, fetch: Option<&Fetch>) -> Result<KeySource, String> {
         let has_secret = self.secret_file.is_some() || self.secret_arn.is_some();
         if self.algorithm.is_some_and(|algorithm| (algorithm == Algorithm::Hs256) != has_secret) {
@@ -145,16 +165,19 @@ impl IssuerSetting {
     }
 
     fn remote(&self, url: &str, fetch: Option<&Fetch>) -> Result<KeySource, String> {
-        let is_valid = |url: &Uri| {
-            url.scheme_str() == Some("https") && url.authority().is_some_and(|host| !host.as_str().contains('@'))
-        };
-        let url =
-            url.parse().ok().filter(is_valid).ok_or("jwksUrl must be an https address without user and password")?;
+        let url = https_address(url).ok_or("jwksUrl must be an https address without user and password")?;
         let roots = self.ca_file.as_deref().map(read_roots).transpose()?;
         let fetch = fetch.cloned().unwrap_or_else(|| fetch::over_https(roots));
         let max_age = within("maxKeyAgeSeconds", self.max_key_age_seconds.unwrap_or(86_400), 300..=604_800)?;
         Ok(KeySource::Remote(RemoteKeys::new(url, fetch, self.algorithm, Duration::from_secs(max_age.into()))))
     }
+}
+
+/// `None` unless the text is an https address without user and password.
+pub(super) fn https_address(text: &str) -> Option<Uri> {
+    text.parse().ok().filter(|url: &Uri| {
+        url.scheme_str() == Some("https") && url.authority().is_some_and(|host| !host.as_str().contains('@'))
+    })
 }
 
 fn secret_in_file(path: &Path) -> Result<KeySource, String> {

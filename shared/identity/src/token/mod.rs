@@ -11,8 +11,10 @@ mod jwks;
 mod key;
 mod remembered;
 mod remote_keys;
+mod sign_in;
 
 pub use fetch::{Fetch, Fetching};
+pub use sign_in::{Exchange, Exchanging, IssuerAnswer, SignInAttempt};
 
 use crate::{Refused, lock};
 use compact::Token;
@@ -26,8 +28,10 @@ use std::time::SystemTime;
 
 /// The issuers whose tokens count.
 pub struct Issuers {
-    issuers: Vec<Arc<Issuer>>,
+    all: Vec<Arc<Issuer>>,
     remembered: Mutex<RememberedTokens>,
+    /// `None` if a `tokenUrl` is called over HTTPS.
+    exchange: Option<Exchange>,
 }
 
 impl Issuers {
@@ -47,23 +51,24 @@ impl Issuers {
             }
             issuers.push(Arc::new(new));
         }
-        Ok(Self { issuers, remembered: Mutex::default() })
+        Ok(Self { all: issuers, remembered: Mutex::default(), exchange: None })
     }
 
-    /// Returns the ARNs whose secrets the caller must give to [`Self::set_secret`], each once.
+    /// Returns the ARNs whose secrets the caller must give to [`Self::set_secret`] to verify tokens, each once.
     pub fn secret_arns(&self) -> Vec<String> {
-        let mut arns: Vec<_> =
-            self.issuers.iter().filter_map(|issuer| issuer.secret_arn()).map(str::to_owned).collect();
-        arns.sort();
-        arns.dedup();
-        arns
+        distinct(self.all.iter().filter_map(|issuer| issuer.secret_arn()))
     }
 
-    /// Sets or replaces a secret of at least 32 bytes. Tokens of a replaced secret stop counting.
+    /// Sets or replaces a client secret, or a key of at least 32 bytes. Tokens of a replaced key stop counting.
     pub fn set_secret(&self, arn: &str, secret: &[u8]) -> Result<(), String> {
-        let mut issuers = self.issuers.iter().filter(|issuer| issuer.secret_arn() == Some(arn)).peekable();
-        issuers.peek().ok_or_else(|| format!("no issuer has the secretArn {arn}"))?;
-        issuers.try_for_each(|issuer| issuer.set_secret(secret))
+        let mut issuers = self.all.iter().filter(|issuer| issuer.secret_arn() == Some(arn)).peekable();
+        let clients = self.all.iter().filter_map(|issuer| issuer.sign_in.as_ref());
+        let mut clients = clients.filter(|client| client.secret_arn() == Some(arn)).peekable();
+        if issuers.peek().is_none() && clients.peek().is_none() {
+            return Err(format!("no issuer has the secretArn or clientSecretArn {arn}"));
+        }
+        issuers.try_for_each(|issuer| issuer.set_secret(secret))?;
+        clients.try_for_each(|client| client.set_secret(secret))
     }
 
     /// Returns the principal of a token. It may wait 5 seconds for the keys of the issuer.
@@ -85,14 +90,9 @@ impl Issuers {
 
     async fn verify_anew(&self, text: &str, now: SystemTime) -> Result<VerifiedToken, Refused> {
         let token = Token::parse(text)?;
-        let issuer = self.issuers.iter().find(|issuer| token.claims["iss"] == issuer.iss);
+        let issuer = self.all.iter().find(|issuer| token.claims["iss"] == issuer.iss);
         let issuer = Arc::clone(issuer.ok_or(Refused::Invalid("the issuer of the token is unknown"))?);
-        let keys = issuer.keys(token.kid.as_deref(), now).await?;
-        if !keys.iter().any(|key| key.has_signed(&token)) {
-            return Err(Refused::Invalid("no key of the issuer has signed the token"));
-        }
-        let lifetime = issuer.claims.lifetime(&token.claims)?;
-        lifetime.check(now)?;
+        let (keys, lifetime) = issuer.verify(&token, now).await?;
         Ok(VerifiedToken {
             principal: issuer.claims.principal(&token.claims)?,
             lifetime,
@@ -102,8 +102,15 @@ impl Issuers {
     }
 }
 
+fn distinct<'a>(arns: impl Iterator<Item = &'a str>) -> Vec<String> {
+    let mut arns: Vec<_> = arns.map(str::to_owned).collect();
+    arns.sort();
+    arns.dedup();
+    arns
+}
+
 impl fmt::Debug for Issuers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_list().entries(self.issuers.iter().map(|issuer| &issuer.claims.name)).finish()
+        f.debug_list().entries(self.all.iter().map(|issuer| &issuer.claims.name)).finish()
     }
 }

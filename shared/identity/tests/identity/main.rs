@@ -5,6 +5,7 @@
 
 mod key_sets;
 mod passwords;
+mod sign_in;
 mod signer;
 mod tokens;
 

@@ -11,10 +11,10 @@ use std::path::PathBuf;
 const HOME: &str = "2001:db8:1::1";
 const WRONG: Result<(), Refused> = Err(Refused::Invalid("the user or the password is wrong"));
 
-struct SecretFile(PathBuf);
+pub(crate) struct SecretFile(pub(crate) PathBuf);
 
 impl SecretFile {
-    fn new(name: &str, text: &str) -> Self {
+    pub(crate) fn new(name: &str, text: &str) -> Self {
         let path = std::env::temp_dir().join(format!("registrar-identity-{}-{name}", std::process::id()));
         fs::write(&path, text).unwrap();
         fs::set_permissions(&path, Permissions::from_mode(0o600)).unwrap();

@@ -1,0 +1,70 @@
+//! The call of `tokenUrl`, and what its answer means (RFC 6749 §5).
+
+use super::SignInClient;
+use crate::Refused;
+use crate::token::fetch;
+use http::{Request, Response, StatusCode};
+use rustls::RootCertStore;
+use serde_json::Value;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The errors of RFC 6749 §5.2. No other text of an answer is repeated, because it may quote the request.
+const KNOWN_ERRORS: [&str; 6] = [
+    "invalid_request",
+    "invalid_client",
+    "invalid_grant",
+    "unauthorized_client",
+    "unsupported_grant_type",
+    "invalid_scope",
+];
+
+/// A function that sends a request to a `tokenUrl`.
+pub type Exchange = Arc<dyn Fn(Request<String>) -> Exchanging + Send + Sync>;
+
+/// A call of a `tokenUrl`, which ends in an answer of any status or in the cause of the failure.
+pub type Exchanging = Pin<Box<dyn Future<Output = Result<Response<Vec<u8>>, String>> + Send>>;
+
+/// Returns the ID token, not yet verified. The request is sent once, because a code counts once.
+///
+/// `unavailable` makes the refusal for a failure that is not the fault of the person who signs in.
+pub(super) async fn id_token(
+    request: Request<String>,
+    exchange: Option<&Exchange>,
+    client: &SignInClient,
+    unavailable: impl Fn(String) -> Refused + Copy,
+) -> Result<String, Refused> {
+    let answer = send(request, exchange, client).await.map_err(unavailable)?;
+    let body: Value = serde_json::from_slice(answer.body()).unwrap_or_default();
+    let error = KNOWN_ERRORS.into_iter().find(|known| body["error"] == *known);
+    match (answer.status(), error) {
+        (StatusCode::OK, None) => {
+            let token = body["id_token"].as_str().map(str::to_owned);
+            token.ok_or_else(|| unavailable("the answer of tokenUrl is no JSON object with an id_token".to_owned()))
+        }
+        (_, Some("invalid_grant")) => Err(Refused::Invalid("the issuer refuses the code; it may be used or too old")),
+        (status, Some(error)) => Err(unavailable(format!("tokenUrl answers {status} with {error}"))),
+        (status, None) => Err(unavailable(format!("tokenUrl answers {status}"))),
+    }
+}
+
+async fn send(
+    request: Request<String>,
+    exchange: Option<&Exchange>,
+    client: &SignInClient,
+) -> Result<Response<Vec<u8>>, String> {
+    let call = match exchange {
+        Some(exchange) => exchange(request),
+        None => Box::pin(over_https(request, client.roots.clone())),
+    };
+    let answer = tokio::time::timeout(TIMEOUT, call).await;
+    answer.unwrap_or_else(|_| Err(format!("tokenUrl gives no answer in {TIMEOUT:?}")))
+}
+
+async fn over_https(request: Request<String>, roots: Option<RootCertStore>) -> Result<Response<Vec<u8>>, String> {
+    let (head, body) = fetch::send(request, roots).await?.into_parts();
+    Ok(Response::from_parts(head, fetch::read(body, "an answer of tokenUrl").await?))
+}

@@ -1,0 +1,137 @@
+//! The client's side of the authorization code flow (OIDC Core §3.1), with PKCE (RFC 7636).
+
+mod client;
+mod exchange;
+mod id_token;
+mod setting;
+
+pub use exchange::{Exchange, Exchanging};
+
+pub(super) use client::SignInClient;
+pub(super) use setting::SignInSetting;
+
+use super::Issuers;
+use super::issuer::Issuer;
+use crate::Refused;
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use registrar_access::Principal;
+use ring::rand::{SecureRandom, SystemRandom};
+use serde::{Deserialize, Serialize};
+use std::time::SystemTime;
+use subtle::ConstantTimeEq;
+use tokio::time::Instant;
+
+/// A sign-in that has begun. The caller binds it to one browser, protects it from changes, and limits its age.
+///
+/// It has no `Debug`, because its values are secrets.
+#[derive(Serialize, Deserialize)]
+pub struct SignInAttempt {
+    /// The short name of the issuer.
+    pub issuer: String,
+    state: String,
+    nonce: String,
+    verifier: String,
+}
+
+/// The decoded query with which the issuer sends the browser back.
+#[derive(Clone, Copy)]
+pub struct IssuerAnswer<'a> {
+    /// The authorization code.
+    pub code: &'a str,
+    /// The state of the attempt that the issuer answers.
+    pub state: &'a str,
+    /// The issuer that answers (RFC 9207). `None` if it does not name itself.
+    pub iss: Option<&'a str>,
+}
+
+impl Issuers {
+    /// Returns the short names of the issuers with `signIn`, in the order of the setting.
+    pub fn sign_in_names(&self) -> Vec<&str> {
+        self.with_sign_in().map(|(issuer, _)| issuer.claims.name.as_str()).collect()
+    }
+
+    /// Returns the ARNs whose secrets a sign-in needs from [`Self::set_secret`], each once: those of clients, and those of the
+    /// keys of issuers with `signIn`.
+    pub fn sign_in_secret_arns(&self) -> Vec<String> {
+        let arns = self.with_sign_in().flat_map(|(issuer, client)| [issuer.secret_arn(), client.secret_arn()]);
+        super::distinct(arns.flatten())
+    }
+
+    /// Returns these issuers, with `exchange` in the place of HTTPS for every `tokenUrl`.
+    #[must_use]
+    pub fn with_exchange(self, exchange: Exchange) -> Self {
+        Self { exchange: Some(exchange), ..self }
+    }
+
+    /// Returns a new attempt, and the address to send the browser to.
+    pub fn begin_sign_in(&self, name: &str, redirect_uri: &str) -> Result<(SignInAttempt, String), Refused> {
+        let (_, client) = self.sign_in_named(name)?;
+        let attempt = SignInAttempt {
+            issuer: name.to_owned(),
+            state: random_text()?,
+            nonce: random_text()?,
+            verifier: random_text()?,
+        };
+        let address = client.authorization_address(&attempt, redirect_uri);
+        Ok((attempt, address))
+    }
+
+    /// Returns the principal that has signed in. `redirect_uri` must be the one that began the attempt.
+    ///
+    /// It may wait 5 seconds for the ID token, and 5 more for the keys of the issuer.
+    pub async fn finish_sign_in(
+        &self,
+        attempt: &SignInAttempt,
+        answer: IssuerAnswer<'_>,
+        redirect_uri: &str,
+        now: SystemTime,
+    ) -> Result<Principal, Refused> {
+        let (issuer, client) = self.sign_in_named(&attempt.issuer)?;
+        answer.check(attempt, issuer)?;
+        let started = Instant::now();
+        let unavailable =
+            |cause| Refused::Unavailable(format!("issuer '{}' gives no ID token: {cause}", attempt.issuer));
+        let request = client.token_request(attempt, answer.code, redirect_uri).map_err(unavailable)?;
+        let token = exchange::id_token(request, self.exchange.as_ref(), client, unavailable).await?;
+        // The token is issued after `now`. With a small skew it would not be valid yet.
+        id_token::principal(&token, issuer, &client.id, &attempt.nonce, now + started.elapsed()).await
+    }
+
+    fn with_sign_in(&self) -> impl Iterator<Item = (&Issuer, &SignInClient)> {
+        self.all.iter().filter_map(|issuer| Some((issuer.as_ref(), issuer.sign_in.as_ref()?)))
+    }
+
+    fn sign_in_named(&self, name: &str) -> Result<(&Issuer, &SignInClient), Refused> {
+        let found = self.with_sign_in().find(|(issuer, _)| issuer.claims.name == name);
+        found.ok_or(Refused::Invalid("no issuer of this name offers a sign-in"))
+    }
+}
+
+impl IssuerAnswer<'_> {
+    fn check(&self, attempt: &SignInAttempt, issuer: &Issuer) -> Result<(), Refused> {
+        if !is_same_secret(self.state, &attempt.state) {
+            return Err(Refused::Invalid("the state of the answer belongs to another sign-in"));
+        }
+        if self.iss.is_some_and(|iss| iss != issuer.iss) {
+            return Err(Refused::Invalid("the answer comes from another issuer"));
+        }
+        if self.code.is_empty() {
+            return Err(Refused::Invalid("the answer has no code"));
+        }
+        Ok(())
+    }
+}
+
+/// Returns 256 random bits as 43 characters, which is also the form of a verifier (RFC 7636 §4.1).
+fn random_text() -> Result<String, Refused> {
+    let mut bytes = [0; 32];
+    let filled = SystemRandom::new().fill(&mut bytes);
+    filled.map_err(|_| Refused::Unavailable("the system gives no random bytes".to_owned()))?;
+    Ok(URL_SAFE_NO_PAD.encode(bytes))
+}
+
+/// Compares in constant time.
+fn is_same_secret(given: &str, own: &str) -> bool {
+    given.as_bytes().ct_eq(own.as_bytes()).into()
+}

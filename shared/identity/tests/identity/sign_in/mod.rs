@@ -1,0 +1,6 @@
+//! The authorization code flow.
+
+mod refusals;
+mod requests;
+mod scene;
+mod settings;
