@@ -87,6 +87,25 @@ impl Codec {
         })
     }
 
+    /// Returns a plausible value that [`encode`](Self::encode) accepts, always the same for one schema. For Protobuf it is of
+    /// the first message of the file. The error says why none was found; the schema may still have values.
+    ///
+    /// ```
+    /// use registrar_codecs::{Codec, SchemaType};
+    ///
+    /// let codec = Codec::new(SchemaType::Json, r#"{"properties": {"to": {"format": "email"}}}"#, &[])?;
+    /// assert_eq!(codec.example()?, serde_json::json!({"to": "jane@example.com"}));
+    /// # Ok::<(), registrar_codecs::CodecError>(())
+    /// ```
+    pub fn example(&self) -> Result<Value> {
+        let accept = |value| self.encode(&value, None).map(|_| value);
+        on_deep_stack(|| match &self.0 {
+            Language::Avro(codec) => codec.example(accept),
+            Language::Json(codec) => codec.example(accept),
+            Language::Protobuf(codec) => codec.example(accept),
+        })
+    }
+
     fn check_message_type(&self, name: Option<&str>) -> Result<()> {
         if name.is_some() && !matches!(self.0, Language::Protobuf(_)) {
             return Err(CodecError::new("only a Protobuf schema has message types"));

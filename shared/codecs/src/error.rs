@@ -30,6 +30,11 @@ impl CodecError {
         self
     }
 
+    /// Returns the error as the cause of `effect`.
+    pub(crate) fn prefixed(self, effect: &str) -> Self {
+        Self { problem: format!("{effect}: {}", self.problem), ..self }
+    }
+
     pub(crate) fn depth(&self) -> usize {
         self.path.len()
     }

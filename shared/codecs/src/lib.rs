@@ -24,6 +24,7 @@
 mod avro;
 mod codec;
 mod error;
+mod example;
 mod frame;
 pub mod hex;
 pub mod infer;

@@ -13,6 +13,8 @@ pub const MAX_VALUES: usize = 250_000;
 pub const MAX_SCHEMA_BYTES: usize = 1 << 20;
 /// Most bytes of a name in Avro. The name of a type is hashed for each of its values.
 pub const MAX_NAME_BYTES: usize = 1000;
+/// Most values of an example. Every 64 bytes of texts and names count as one more.
+pub const MAX_EXAMPLE_VALUES: usize = 5000;
 
 pub(crate) const BYTES_PER_VALUE: usize = 64;
 /// Only the pages that are used take memory.

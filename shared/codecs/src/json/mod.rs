@@ -1,5 +1,6 @@
 //! JSON Schema: the message is the JSON text, and `jsonschema` checks it in both directions.
 
+mod example;
 mod metered;
 
 use crate::error::{CodecError, Result};
@@ -24,6 +25,9 @@ pub(crate) struct JsonCodec {
     validator: Option<Box<Validator<MeteredJson>>>,
     /// About the memory of the schema as JSON.
     schema_bytes: usize,
+    /// The sources of an example: the validator does not show its schema.
+    text: String,
+    references: Vec<NamedText>,
 }
 
 impl JsonCodec {
@@ -42,7 +46,8 @@ impl JsonCodec {
             // The other engine backtracks, so a message could take any time.
             .with_pattern_options(PatternOptions::regex());
         let validator = Some(options.build(&schema).map_err(CodecError::of_schema)?.into());
-        Ok(Self { validator, schema_bytes: values * size_of::<Value>() + texts.map(str::len).sum::<usize>() })
+        let schema_bytes = values * size_of::<Value>() + texts.map(str::len).sum::<usize>();
+        Ok(Self { validator, schema_bytes, text: text.to_owned(), references: references.to_vec() })
     }
 
     pub(crate) fn encode(&self, value: &Value) -> Result<Vec<u8>> {

@@ -1,10 +1,12 @@
 //! Protobuf and its JSON mapping, by `prost-reflect`.
 
 mod bounded;
+mod example;
 mod indexes;
 
 use crate::Decoded;
 use crate::error::{CodecError, Result};
+use crate::example::fullest;
 use crate::frame::{Encoded, Frame, MessageType};
 use crate::limits::{Tally, check_length};
 use prost_reflect::prost::Message;
@@ -52,6 +54,11 @@ impl ProtobufCodec {
         let options = SerializeOptions::new().use_proto_field_name(true);
         let value = message.serialize_with_options(serde_json::value::Serializer, &options).map_err(CodecError::new)?;
         Ok(Decoded { value, message_type })
+    }
+
+    /// Returns the fullest example of the first message that `accept` takes.
+    pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
+        fullest(|budget| accept(example::of(&self.named(None)?, budget)?))
     }
 
     /// Finds a message of the file itself: indexes cannot name an imported one.

@@ -1,6 +1,7 @@
 //! The codecs through their public interface. `tests/clients/python/messages.py` compares them with the official client.
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+mod examples;
 mod hostile;
 mod inference;
 mod values;

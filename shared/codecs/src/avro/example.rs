@@ -1,0 +1,274 @@
+//! An example of an Avro schema. It is made from the schema as JSON, because the library gets no logical types.
+
+use super::decimal::MAX_DIGITS;
+use crate::error::{CodecError, Result};
+use crate::example::{Budget, endless, words};
+use crate::limits::BYTES_PER_VALUE;
+use serde_json::{Map, Value, json};
+use std::collections::HashMap;
+
+const SECONDS_PER_DAY: i64 = 86_400;
+/// No months, one day and no milliseconds.
+const DURATION: &str = "\0\0\0\0\u{1}\0\0\0\0\0\0\0";
+
+/// A type, with the namespace of the names within it.
+#[derive(Clone, Copy)]
+struct Type<'a> {
+    json: &'a Value,
+    namespace: &'a str,
+}
+
+impl<'a> Type<'a> {
+    fn part(self, json: &'a Value) -> Self {
+        let of_name = json["name"].as_str().and_then(|name| name.rsplit_once('.')).map(|(namespace, _)| namespace);
+        let own = of_name.or(json["namespace"].as_str()).filter(|_| is_named(json));
+        Self { json, namespace: own.unwrap_or(self.namespace) }
+    }
+
+    fn list(self, member: &str) -> &'a [Value] {
+        self.json[member].as_array().map_or(&[], Vec::as_slice)
+    }
+
+    fn kind(self) -> &'a str {
+        self.json.as_str().or(self.json["type"].as_str()).unwrap_or("union")
+    }
+
+    /// Returns the name of the type as a branch of a union.
+    fn name(self) -> String {
+        match self.json["name"].as_str().filter(|_| is_named(self.json)) {
+            Some(name) => self.qualified(name),
+            None => self.kind().to_owned(),
+        }
+    }
+
+    fn qualified(self, name: &str) -> String {
+        if name.contains('.') || self.namespace.is_empty() {
+            return name.to_owned();
+        }
+        format!("{}.{name}", self.namespace)
+    }
+}
+
+fn is_named(json: &Value) -> bool {
+    matches!(json["type"].as_str(), Some("record" | "error" | "enum" | "fixed"))
+}
+
+/// A schema with its named types.
+pub(super) struct Definitions<'a> {
+    root: Type<'a>,
+    named: HashMap<String, Type<'a>>,
+}
+
+impl<'a> Definitions<'a> {
+    pub(super) fn of(json: &'a Value) -> Self {
+        let root = Type { json, namespace: "" }.part(json);
+        let (mut named, mut unseen) = (HashMap::new(), vec![root]);
+        while let Some(next) = unseen.pop() {
+            if is_named(next.json) {
+                named.insert(next.name(), next);
+            }
+            let parts = match next.kind() {
+                "record" | "error" => next.list("fields").iter().map(|field| &field["type"]).collect(),
+                "array" => vec![&next.json["items"]],
+                "map" => vec![&next.json["values"]],
+                _ => next.json.as_array().into_iter().flatten().collect::<Vec<_>>(),
+            };
+            unseen.extend(parts.into_iter().filter(|part| !part.is_null()).map(|part| next.part(part)));
+        }
+        Self { root, named }
+    }
+
+    pub(super) fn example(&self, budget: &mut Budget) -> Result<Value> {
+        let field = Field { name: "", default: &Value::Null, depth: 0 };
+        Walk { named: &self.named, budget, open: Vec::new() }.value(self.root, field)
+    }
+}
+
+/// What a value is made for.
+#[derive(Clone, Copy)]
+struct Field<'a> {
+    name: &'a str,
+    /// `null` if there is none. A registry holds defaults that do not fit their types, so each part is checked.
+    default: &'a Value,
+    depth: usize,
+}
+
+impl<'a> Field<'a> {
+    fn item(self, default: &'a Value) -> Self {
+        Self { default, depth: self.depth + 1, ..self }
+    }
+}
+
+struct Walk<'a> {
+    named: &'a HashMap<String, Type<'a>>,
+    budget: &'a mut Budget,
+    /// The records around the current value.
+    open: Vec<&'a Value>,
+}
+
+impl<'a> Walk<'a> {
+    fn value(&mut self, of: Type<'a>, field: Field<'a>) -> Result<Value> {
+        let of = self.definition(of)?;
+        if let Value::Array(branches) = of.json {
+            return self.union(of, branches, field);
+        }
+        self.budget.value(field.name.len(), field.depth)?;
+        match of.kind() {
+            "record" | "error" => self.record(of, field),
+            "array" => self.array(of.part(&of.json["items"]), field),
+            "map" => self.map(of.part(&of.json["values"]), field),
+            _ => self.scalar(of, field),
+        }
+    }
+
+    fn definition(&mut self, of: Type<'a>) -> Result<Type<'a>> {
+        self.budget.steps(1 + (of.namespace.len() + of.kind().len()) / BYTES_PER_VALUE)?;
+        let is_primitive =
+            |name| matches!(name, "null" | "boolean" | "int" | "long" | "float" | "double" | "bytes" | "string");
+        let Some(name) = of.json.as_str().filter(|name| !is_primitive(name)) else { return Ok(of) };
+        let found = self.named.get(&of.qualified(name)).or_else(|| self.named.get(name));
+        found.copied().ok_or_else(|| CodecError::new(format_args!("{name} is not defined")))
+    }
+
+    fn union(&mut self, union: Type<'a>, branches: &'a [Value], field: Field<'a>) -> Result<Value> {
+        self.budget.steps(branches.len())?;
+        let all = branches.iter().map(|branch| union.part(branch));
+        let others: Vec<_> = all.filter(|branch| branch.kind() != "null").collect();
+        let is_nullable = others.len() < branches.len();
+        let mut last = CodecError::new("a union has no branch");
+        if !is_nullable || self.budget.fills(field.depth) {
+            for &branch in &others {
+                let made = if others.len() == 1 { self.value(branch, field) } else { self.wrapped(branch, field) };
+                match made {
+                    Ok(value) => return Ok(value),
+                    Err(error) => last = self.budget.unless_used_up(error)?,
+                }
+            }
+        }
+        if is_nullable { self.budget.value(field.name.len(), field.depth).map(|()| Value::Null) } else { Err(last) }
+    }
+
+    fn wrapped(&mut self, branch: Type<'a>, field: Field<'a>) -> Result<Value> {
+        let name = self.definition(branch)?.name();
+        let value = self.value(branch, field.item(field.default))?;
+        self.budget.value(name.len(), field.depth)?;
+        Ok(json!({ name: value }))
+    }
+
+    fn record(&mut self, record: Type<'a>, outer: Field<'a>) -> Result<Value> {
+        if self.open.iter().any(|open| std::ptr::eq(*open, record.json)) {
+            return Err(endless());
+        }
+        self.open.push(record.json);
+        let member = |field: &'a Value| {
+            let name = field["name"].as_str().unwrap_or_default();
+            let default = outer.default.get(name).unwrap_or(&field["default"]);
+            let value = self.value(record.part(&field["type"]), Field { name, ..outer.item(default) });
+            Ok((name, value.map_err(|error| error.within(name))?))
+        };
+        let members = record.list("fields").iter().map(member).collect();
+        self.open.pop();
+        members
+    }
+
+    fn array(&mut self, items: Type<'a>, field: Field<'a>) -> Result<Value> {
+        let given = field.default.as_array().filter(|given| !given.is_empty());
+        let mut made = Vec::new();
+        for default in given.map_or(&[Value::Null][..], Vec::as_slice) {
+            let Some(item) = self.item(items, field.item(default))? else { break };
+            made.push(item);
+        }
+        Ok(made.into())
+    }
+
+    fn map(&mut self, values: Type<'a>, field: Field<'a>) -> Result<Value> {
+        let given = field.default.as_object().filter(|given| !given.is_empty());
+        let entries = given.into_iter().flatten().map(|(key, default)| (key.as_str(), default));
+        let mut made = Map::new();
+        for (key, default) in entries.chain(given.is_none().then_some((words::KEY, &Value::Null))) {
+            let Some(value) = self.item(values, field.item(default))? else { break };
+            self.budget.text(key.len())?;
+            made.insert(key.to_owned(), value);
+        }
+        Ok(made.into())
+    }
+
+    /// Returns `None` if the array or map stays empty.
+    fn item(&mut self, of: Type<'a>, field: Field<'a>) -> Result<Option<Value>> {
+        if !self.budget.fills(field.depth) {
+            return Ok(None);
+        }
+        let item = self.value(of, field);
+        self.budget.optional(item)
+    }
+
+    fn scalar(&mut self, of: Type<'a>, field: Field<'a>) -> Result<Value> {
+        let size = number(&of.json["size"]).filter(|_| of.kind() == "fixed");
+        self.budget.text(size.unwrap_or(0))?;
+        let given = field.default.as_str().map_or(0, str::len);
+        self.budget.steps(given / BYTES_PER_VALUE + if given > 0 { of.list("symbols").len() } else { 0 })?;
+        let value = match decimal(of) {
+            Some(text) => text.into(),
+            None if fits(of, size, field.default) => field.default.clone(),
+            None => logical(of, size).unwrap_or_else(|| plain(of, size, field.name)),
+        };
+        self.budget.text(value.as_str().filter(|_| size.is_none()).map_or(0, str::len))?;
+        Ok(value)
+    }
+}
+
+fn number(json: &Value) -> Option<usize> {
+    json.as_u64()?.try_into().ok()
+}
+
+/// Whether a default is a value of a type. An empty text shows nothing, so it does not count.
+fn fits(of: Type<'_>, size: Option<usize>, default: &Value) -> bool {
+    let is_bytes = |text: &str| text.chars().all(|character| u8::try_from(character).is_ok());
+    match (of.kind(), default) {
+        ("boolean", Value::Bool(_)) | ("double", Value::Number(_)) => true,
+        ("int", _) => default.as_i64().is_some_and(|whole| i32::try_from(whole).is_ok()),
+        ("long", _) => default.is_i64(),
+        ("float", _) => default.as_f64().is_some_and(|double| double.abs() <= f32::MAX.into()),
+        ("string", Value::String(text)) => !text.is_empty(),
+        ("bytes", Value::String(text)) => !text.is_empty() && is_bytes(text),
+        ("fixed", Value::String(text)) => Some(text.chars().count()) == size && is_bytes(text),
+        ("enum", Value::String(text)) => !text.is_empty() && of.list("symbols").contains(default),
+        _ => false,
+    }
+}
+
+/// Returns as much of 12.5 as the type holds; `None` if the type is no valid decimal.
+fn decimal(of: Type<'_>) -> Option<String> {
+    let is_decimal = of.json["logicalType"] == "decimal" && matches!(of.kind(), "bytes" | "fixed");
+    let precision = number(&of.json["precision"]).filter(|digits| is_decimal && (1..=MAX_DIGITS).contains(digits))?;
+    let scale = of.json.get("scale").map_or(Some(0), number)?;
+    let whole = ["0", "1", "12"][precision.checked_sub(scale)?.min(2)];
+    Some(if scale == 0 { whole.to_owned() } else { format!("{whole}.{:0<scale$}", 5) })
+}
+
+fn logical(of: Type<'_>, size: Option<usize>) -> Option<Value> {
+    let (seconds, of_day) = (words::EPOCH_SECONDS, words::EPOCH_SECONDS % SECONDS_PER_DAY);
+    Some(match (of.kind(), of.json["logicalType"].as_str()?) {
+        ("string", "uuid") => words::of_format("uuid")?.into(),
+        ("int", "date") => (seconds / SECONDS_PER_DAY).into(),
+        ("int", "time-millis") => (of_day * 1000).into(),
+        ("long", "time-micros") => (of_day * 1_000_000).into(),
+        ("long", "timestamp-millis" | "local-timestamp-millis") => (seconds * 1000).into(),
+        ("long", "timestamp-micros" | "local-timestamp-micros") => (seconds * 1_000_000).into(),
+        ("long", "timestamp-nanos" | "local-timestamp-nanos") => (seconds * 1_000_000_000).into(),
+        ("fixed", "duration") if size == Some(DURATION.len()) => DURATION.into(),
+        _ => return None,
+    })
+}
+
+fn plain(of: Type<'_>, size: Option<usize>, name: &str) -> Value {
+    match of.kind() {
+        "boolean" => true.into(),
+        "int" | "long" => words::integer(name).into(),
+        "float" | "double" => words::FRACTION.into(),
+        "string" | "bytes" => words::text(name).into(),
+        "fixed" => ('a'..='z').cycle().take(size.unwrap_or(0)).collect::<String>().into(),
+        "enum" => of.json["symbols"][0].clone(),
+        _ => Value::Null,
+    }
+}

@@ -1,0 +1,85 @@
+//! What the examples of all languages share: the limits, and the order of attempts.
+
+pub(crate) mod words;
+
+use crate::error::{CodecError, Result};
+use crate::limits::{BYTES_PER_VALUE, MAX_DEPTH, MAX_EXAMPLE_VALUES};
+use serde_json::Value;
+
+/// The levels that get their optional parts, for each attempt. A schema that is too wide gets a shallower example.
+const FILLED_LEVELS: [usize; 4] = [MAX_DEPTH / 2, 3, 1, 0];
+/// Most steps of an attempt. A step is a look at a part of the schema, or at 64 bytes of a name.
+const MAX_STEPS: usize = 200_000;
+
+/// Returns the result of the first attempt that succeeds, else the error of the attempt without optional parts.
+pub(crate) fn fullest(attempt: impl Fn(&mut Budget) -> Result<Value>) -> Result<Value> {
+    let run = |filled_levels| attempt(&mut Budget { filled_levels, values: 0, steps: 0 });
+    let [first, others @ ..] = FILLED_LEVELS;
+    let found = others.into_iter().fold(run(first), |found, levels| found.or_else(|_| run(levels)));
+    found.map_err(|error| error.prefixed("no example can be made"))
+}
+
+/// The work of one attempt. A value that is made and then dropped counts, too.
+pub(crate) struct Budget {
+    filled_levels: usize,
+    values: usize,
+    steps: usize,
+}
+
+impl Budget {
+    /// Whether an optional value is wanted below `depth` others.
+    pub(crate) fn fills(&self, depth: usize) -> bool {
+        depth <= self.filled_levels
+    }
+
+    /// Counts a value with so many bytes of text, below `depth` others. Call this before the text is made.
+    pub(crate) fn value(&mut self, bytes: usize, depth: usize) -> Result<()> {
+        self.values = self.values.saturating_add(1);
+        self.text(bytes)?;
+        if depth > MAX_DEPTH {
+            return Err(CodecError::new(format_args!("it needs more than {MAX_DEPTH} levels")));
+        }
+        Ok(())
+    }
+
+    /// Counts more text of a value that is already counted.
+    pub(crate) fn text(&mut self, bytes: usize) -> Result<()> {
+        self.values = self.values.saturating_add(bytes / BYTES_PER_VALUE);
+        self.steps(1)
+    }
+
+    pub(crate) fn steps(&mut self, steps: usize) -> Result<()> {
+        self.steps = self.steps.saturating_add(steps);
+        self.check()
+    }
+
+    /// Forgets the values of an example that is made again. Its steps still count.
+    pub(crate) fn restart(&mut self) {
+        self.values = 0;
+    }
+
+    /// Returns `None` for a part that cannot be made, and an error only if the budget is used up.
+    pub(crate) fn optional<T>(&self, part: Result<T>) -> Result<Option<T>> {
+        part.map(Some).or_else(|error| self.unless_used_up(error).map(|_| None))
+    }
+
+    /// Returns the error of a part as `Ok` if another part may be tried in its place.
+    pub(crate) fn unless_used_up(&self, error: CodecError) -> Result<CodecError> {
+        if self.check().is_ok() { Ok(error) } else { Err(error) }
+    }
+
+    fn check(&self) -> Result<()> {
+        if self.values > MAX_EXAMPLE_VALUES {
+            return Err(CodecError::new(format_args!("it needs more than {MAX_EXAMPLE_VALUES} values")));
+        }
+        if self.steps > MAX_STEPS {
+            return Err(CodecError::new(format_args!("the search takes more than {MAX_STEPS} steps")));
+        }
+        Ok(())
+    }
+}
+
+/// Returns the error for a type that must hold a value of its own type.
+pub(crate) fn endless() -> CodecError {
+    CodecError::new("a type contains itself without an end")
+}

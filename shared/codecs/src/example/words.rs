@@ -1,0 +1,69 @@
+//! Plausible texts and numbers. All times are one instant, and all addresses are reserved for documentation.
+
+/// The instant of `DATE_TIME`, in seconds since 1970.
+pub(crate) const EPOCH_SECONDS: i64 = 1_705_311_000;
+pub(crate) const DATE_TIME: &str = "2024-01-15T09:30:00Z";
+pub(crate) const FRACTION: f64 = 1.5;
+/// The key of the one entry of a map.
+pub(crate) const KEY: &str = "key";
+
+/// Returns a text of a JSON Schema format, or of the Avro type `uuid`; `None` if the format is unknown.
+pub(crate) fn of_format(format: &str) -> Option<&'static str> {
+    Some(match format {
+        "date-time" => DATE_TIME,
+        "date" => "2024-01-15",
+        "time" => "09:30:00Z",
+        "duration" => "PT1M30S",
+        "email" | "idn-email" => "jane@example.com",
+        "hostname" | "idn-hostname" => "example.com",
+        "ipv4" => "192.0.2.1",
+        "ipv6" => "2001:db8::1",
+        "uri" | "url" | "iri" | "uri-reference" | "iri-reference" => "https://example.com/",
+        "uri-template" => "https://example.com/{id}",
+        "uuid" | "guid" => "3f2b8c1e-7a4d-4e9b-9c55-0d6f1a2b3c4d",
+        "json-pointer" => "/example",
+        "relative-json-pointer" => "0/example",
+        "regex" => "^example$",
+        _ => return None,
+    })
+}
+
+/// Returns a text for a field. The last word of its name decides.
+pub(crate) fn text(name: &str) -> String {
+    let words = words(name);
+    let words: Vec<_> = words.split_whitespace().collect();
+    match words[..] {
+        [] => "example".to_owned(),
+        ["id"] => "id-1".to_owned(),
+        [ref owner @ .., "id"] => format!("{}-1", owner.join("-")),
+        [.., "currency"] | [.., "currency", "code"] => "EUR".to_owned(),
+        [.., "country"] | [.., "country", "code"] => "DE".to_owned(),
+        [.., "at" | "timestamp"] => DATE_TIME.to_owned(),
+        [.., last] => of_format(last).map_or_else(|| format!("example {}", words.join(" ")), str::to_owned),
+    }
+}
+
+/// Returns a whole number for a field. It is not 0, which Protobuf leaves out.
+pub(crate) fn integer(name: &str) -> i32 {
+    match words(name).split_whitespace().next_back() {
+        Some("year") => 2024,
+        Some("age") => 30,
+        _ => 1,
+    }
+}
+
+/// Splits `orderId` and `order_id` into `order id`.
+fn words(name: &str) -> String {
+    let mut words = String::new();
+    let mut is_after_lowercase = false;
+    for character in name.chars() {
+        if !character.is_alphanumeric() || (is_after_lowercase && character.is_uppercase()) {
+            words.push(' ');
+        }
+        if character.is_alphanumeric() {
+            words.extend(character.to_lowercase());
+        }
+        is_after_lowercase = character.is_lowercase();
+    }
+    words
+}

@@ -1,0 +1,145 @@
+//! The keywords that hold for one value, gathered through `$ref` and `allOf`.
+
+use crate::error::{CodecError, Result};
+use crate::example::Budget;
+use crate::json::BASE;
+use crate::limits::{BYTES_PER_VALUE, children};
+use jsonschema::{Draft, Registry, Uri};
+use serde_json::Value;
+use std::sync::Arc;
+
+/// The types, the most telling first, each with the keywords that suggest it if `type` is absent.
+const TYPES: [(&str, &[&str]); 7] = [
+    ("object", &["properties", "required", "additionalProperties", "patternProperties", "minProperties"]),
+    ("array", &["items", "prefixItems", "minItems", "contains"]),
+    ("string", &["format", "pattern", "minLength", "maxLength"]),
+    ("number", &["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf"]),
+    ("integer", &[]),
+    ("boolean", &[]),
+    ("null", &[]),
+];
+
+/// A part of a schema, with what its `$ref` is resolved against.
+#[derive(Clone)]
+pub(super) struct Subschema<'a> {
+    pub(super) json: &'a Value,
+    registry: &'a Registry<'a>,
+    base: Arc<Uri<String>>,
+    draft: Draft,
+    /// Whether `base` already takes the `$id` of `json` into account.
+    is_entered: bool,
+}
+
+impl<'a> Subschema<'a> {
+    pub(super) fn root(registry: &'a Registry<'a>) -> Result<Self> {
+        let base = jsonschema::uri::from_str(BASE).map_err(CodecError::of_schema)?.into();
+        Self { json: &Value::Null, registry, base, draft: Draft::Draft7, is_entered: true }.target("#")
+    }
+
+    pub(super) fn part(&self, json: &'a Value) -> Self {
+        Self { json, is_entered: false, ..self.clone() }
+    }
+
+    fn target(&self, reference: &str) -> Result<Self> {
+        let found = self.registry.resolver((*self.base).clone()).lookup(reference).map_err(CodecError::of_schema)?;
+        let (json, resolver, draft) = found.into_inner();
+        Ok(Self { json, registry: self.registry, base: resolver.base_uri(), draft, is_entered: true })
+    }
+
+    fn enter(&mut self, budget: &mut Budget) -> Result<()> {
+        if let Some(id) = self.draft.create_resource_ref(self.json).id().filter(|_| !self.is_entered) {
+            budget.steps((self.base.as_str().len() + id.len()) / BYTES_PER_VALUE)?;
+            self.base = self.registry.resolve_uri(&self.base.borrow(), id).map_err(CodecError::of_schema)?;
+        }
+        self.is_entered = true;
+        Ok(())
+    }
+}
+
+/// Subschemas that all hold for a value.
+#[derive(Clone, Default)]
+pub(super) struct Keywords<'a> {
+    pub(super) parts: Vec<Subschema<'a>>,
+    /// Each `oneOf` and `anyOf` whose branch is not chosen yet, as the array of its branches.
+    pub(super) choices: Vec<Subschema<'a>>,
+}
+
+impl<'a> Keywords<'a> {
+    /// Adds subschemas, and all that they include.
+    pub(super) fn with(mut self, mut unseen: Vec<Subschema<'a>>, budget: &mut Budget) -> Result<Self> {
+        unseen.reverse();
+        while let Some(mut next) = unseen.pop() {
+            budget.steps(1 + self.parts.len() / 16)?;
+            if *next.json == false {
+                return Err(CodecError::new("the schema allows no value"));
+            }
+            if self.parts.iter().any(|known| std::ptr::eq(known.json, next.json)) {
+                continue;
+            }
+            next.enter(budget)?;
+            let reference = ["$ref", "$dynamicRef", "$recursiveRef"].iter().find_map(|key| next.json[key].as_str());
+            if let Some(reference) = reference {
+                budget.steps(1 + (next.base.as_str().len() + reference.len()) / BYTES_PER_VALUE)?;
+                unseen.push(next.target(reference)?);
+            }
+            let included = next.json["allOf"].as_array().map_or(&[][..], Vec::as_slice);
+            budget.steps(included.len())?;
+            unseen.extend(included.iter().rev().map(|json| next.part(json)));
+            let choices = ["anyOf", "oneOf"].into_iter().filter_map(|key| next.json.get(key));
+            self.choices.extend(choices.map(|branches| next.part(branches)));
+            self.parts.push(next);
+        }
+        Ok(self)
+    }
+
+    /// Returns the value of a keyword in each part that has it.
+    pub(super) fn all(&self, keyword: &'static str) -> impl Iterator<Item = &'a Value> {
+        self.parts.iter().filter_map(move |part| part.json.get(keyword))
+    }
+
+    /// Returns the tightest of bounds such as `minItems` and `maxItems`.
+    pub(super) fn counts(&self, least: &'static str, most: &'static str) -> (usize, usize) {
+        #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the cast saturates")]
+        let counts = |keyword| self.all(keyword).filter_map(Value::as_f64).map(|count| count as usize);
+        (counts(least).max().unwrap_or(0), counts(most).min().unwrap_or(usize::MAX))
+    }
+
+    /// Returns the types that a value may have, the most telling first.
+    pub(super) fn types(&self) -> Vec<&'static str> {
+        let allows = |given: &Value, name: &str| {
+            let is_named = |one: &Value| one == name || (one == "number" && name == "integer");
+            is_named(given) || children(given).take(TYPES.len()).any(is_named)
+        };
+        let mut types: Vec<_> =
+            TYPES.into_iter().filter(|(name, _)| self.all("type").all(|given| allows(given, name))).collect();
+        if self.all("type").next().is_none() {
+            let is_suggested = |hints: &[&'static str]| hints.iter().any(|hint| self.all(hint).next().is_some());
+            types.sort_by_key(|(name, hints)| (!is_suggested(hints), *name != "string"));
+        }
+        types.into_iter().map(|(name, _)| name).collect()
+    }
+
+    /// Returns the subschemas of a member of an object.
+    pub(super) fn of_member(&self, name: &str) -> Vec<Subschema<'a>> {
+        let own = |part: &Subschema<'a>| {
+            // The validator decides whether a pattern matches the name.
+            let other = part.json.get("additionalProperties").filter(|_| part.json.get("patternProperties").is_none());
+            Some(part.part(part.json["properties"].get(name).or(other)?))
+        };
+        self.parts.iter().filter_map(own).collect()
+    }
+
+    /// Returns the subschemas of an item of an array. The first item is the one that `contains` asks for.
+    pub(super) fn of_item(&self, index: usize) -> Vec<Subschema<'a>> {
+        let mut found = Vec::new();
+        for part in &self.parts {
+            let own = match part.json.get("items") {
+                Some(Value::Array(tuple)) => tuple.get(index).or(part.json.get("additionalItems")),
+                items => part.json["prefixItems"].get(index).or(items),
+            };
+            let contained = part.json.get("contains").filter(|_| index == 0);
+            found.extend(own.into_iter().chain(contained).map(|json| part.part(json)));
+        }
+        found
+    }
+}

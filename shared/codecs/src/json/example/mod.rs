@@ -1,0 +1,79 @@
+//! An example of a JSON Schema. The walk proposes a value, and the validator rejects parts of it. The next walk avoids these
+//! parts. So keywords that the walk does not know, such as `pattern` and `not`, are respected, too.
+
+mod keywords;
+mod scalars;
+mod walk;
+
+use super::metered::{self, Metered};
+use super::{BARE_ERROR_BYTES, BASE, JsonCodec, References, document, explained, longest_path};
+use crate::error::{CodecError, Result};
+use crate::example::{Budget, fullest};
+use jsonschema::{Draft, Registry};
+use keywords::Subschema;
+use serde_json::Value;
+use std::collections::{BTreeMap, HashMap};
+
+/// Most values that an attempt proposes.
+const MAX_PROPOSALS: usize = 16;
+/// Most steps of the check of one of them.
+const PROPOSAL_STEPS: usize = 500_000;
+
+/// The values that the validator has rejected, by their JSON pointer.
+type Rejected = HashMap<String, Vec<Value>>;
+
+impl JsonCodec {
+    /// Returns the fullest example that `accept` takes.
+    pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
+        let schema = document(&self.text)?;
+        let draft = Draft::Draft7.detect(&schema);
+        let builder = Registry::new().draft(draft).retriever(References(self.references.clone()));
+        let registry = builder.add(BASE, &schema).and_then(jsonschema::RegistryBuilder::prepare);
+        let registry = registry.map_err(CodecError::of_schema)?;
+        let root = Subschema::root(&registry)?;
+        fullest(|budget| accept(self.search(&root, budget)?))
+    }
+
+    fn search(&self, root: &Subschema<'_>, budget: &mut Budget) -> Result<Value> {
+        let mut rejected = Rejected::new();
+        let mut reason = None;
+        for _ in 0..MAX_PROPOSALS {
+            budget.restart();
+            let value = match walk::propose(root, &rejected, budget) {
+                Ok(value) => value,
+                // The validator names the keyword, which the walk cannot.
+                Err(error) => return Err(reason.unwrap_or(budget.unless_used_up(error)?)),
+            };
+            let faults = self.faults(&value)?;
+            if faults.is_empty() {
+                return Ok(value);
+            }
+            for (pointer, fault) in &faults {
+                // A value may be wrong only because of a part of it, so the part is replaced first.
+                let inside = format!("{pointer}/");
+                if faults.range(inside.clone()..).next().is_none_or(|(next, _)| !next.starts_with(&inside)) {
+                    rejected.entry(pointer.clone()).or_default().extend(value.pointer(pointer).cloned());
+                    reason = Some(fault.clone());
+                }
+            }
+        }
+        Err(reason.unwrap_or_else(walk::nothing_fits))
+    }
+
+    /// Returns an error for each JSON pointer at which a value is wrong.
+    fn faults(&self, value: &Value) -> Result<BTreeMap<String, CodecError>> {
+        let errors = || {
+            let errors = self.validator.iter().flat_map(|validator| validator.iter_errors(Metered(value)));
+            errors.map(|error| (error.instance_path().to_string(), explained(&error))).collect()
+        };
+        let fits = || self.validator.as_ref().is_some_and(|validator| validator.is_valid(Metered(value)));
+        let error_bytes = BARE_ERROR_BYTES + longest_path(value) + self.schema_bytes;
+        metered::within(PROPOSAL_STEPS, 0, fits)
+            .and_then(
+                |fits| if fits { Some(BTreeMap::new()) } else { metered::within(PROPOSAL_STEPS, error_bytes, errors) },
+            )
+            .ok_or_else(|| {
+                CodecError::new(format_args!("a check nests too deeply, or takes more than {PROPOSAL_STEPS} steps"))
+            })
+    }
+}

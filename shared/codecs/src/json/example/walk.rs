@@ -1,0 +1,215 @@
+//! One proposal: at each place the most plausible value that the validator has not rejected there.
+
+use super::keywords::{Keywords, Subschema};
+use super::{Rejected, scalars};
+use crate::error::{CodecError, Result};
+use crate::example::{Budget, endless, words};
+use crate::limits::{BYTES_PER_VALUE, children, own_bytes};
+use serde_json::{Map, Value};
+use std::collections::HashSet;
+
+/// The symbols of an `enum` are searched one by one.
+const SYMBOLS_PER_STEP: usize = 16;
+
+pub(super) fn propose(root: &Subschema<'_>, rejected: &Rejected, budget: &mut Budget) -> Result<Value> {
+    let slot = Slot { pointer: String::new(), name: "", depth: 0, ordinal: 0 };
+    Walk { rejected, budget, open: Vec::new() }.value(vec![root.clone()], &slot)
+}
+
+pub(super) fn nothing_fits() -> CodecError {
+    CodecError::new("no value was found that fits; give one in `examples`")
+}
+
+/// What a value is made for.
+struct Slot<'n> {
+    pointer: String,
+    /// The name of the nearest member.
+    name: &'n str,
+    depth: usize,
+    /// The index within an array of unique items, else 0.
+    ordinal: usize,
+}
+
+impl Slot<'_> {
+    fn inner<'n>(&self, key: &str, name: &'n str) -> Slot<'n> {
+        let pointer = format!("{}/{}", self.pointer, key.replace('~', "~0").replace('/', "~1"));
+        Slot { pointer, name, depth: self.depth + 1, ordinal: self.ordinal }
+    }
+}
+
+struct Walk<'w> {
+    rejected: &'w Rejected,
+    budget: &'w mut Budget,
+    /// The addresses of the subschemas of the values around the current one.
+    open: Vec<Vec<*const Value>>,
+}
+
+impl Walk<'_> {
+    fn value(&mut self, subschemas: Vec<Subschema<'_>>, slot: &Slot<'_>) -> Result<Value> {
+        self.budget.steps(slot.pointer.len() / BYTES_PER_VALUE)?;
+        self.budget.value(slot.name.len(), slot.depth)?;
+        let addresses: Vec<_> = subschemas.iter().map(|one| std::ptr::from_ref(one.json)).collect();
+        if !addresses.is_empty() && self.open.contains(&addresses) {
+            return Err(endless());
+        }
+        let keywords = Keywords::default().with(subschemas, self.budget)?;
+        self.open.push(addresses);
+        let value = self.chosen(keywords, slot);
+        self.open.pop();
+        value
+    }
+
+    /// Returns the first result that is a value, else the last error.
+    fn first<T>(
+        &mut self,
+        options: impl IntoIterator<Item = T>,
+        mut make: impl FnMut(&mut Self, T) -> Result<Value>,
+    ) -> Result<Value> {
+        let mut last = nothing_fits();
+        for option in options {
+            match self.budget.steps(1).and_then(|()| make(self, option)) {
+                Ok(value) => return Ok(value),
+                Err(error) => last = self.budget.unless_used_up(error)?,
+            }
+        }
+        Err(last)
+    }
+
+    /// Chooses a branch of each `oneOf` and `anyOf`, `null` last.
+    fn chosen(&mut self, mut keywords: Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
+        self.budget.steps(keywords.parts.len())?;
+        let Some(choice) = keywords.choices.pop() else { return self.given_or_made(&keywords, slot) };
+        let mut branches: Vec<_> = children(choice.json).collect();
+        self.budget.steps(branches.len())?;
+        let wants_null = !self.budget.fills(slot.depth);
+        branches.sort_by_key(|branch| (branch["type"] == "null") != wants_null);
+        self.first(branches, |walk, branch| {
+            walk.budget.steps(keywords.parts.len())?;
+            let keywords = keywords.clone().with(vec![choice.part(branch)], walk.budget)?;
+            walk.chosen(keywords, slot)
+        })
+    }
+
+    fn given_or_made(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
+        self.budget
+            .steps(keywords.all("enum").filter_map(Value::as_array).map(|all| all.len() / SYMBOLS_PER_STEP).sum())?;
+        let listed = |keyword| keywords.all(keyword).filter_map(Value::as_array).flatten();
+        let is_telling = |value: &&Value| match value {
+            Value::String(_) | Value::Array(_) | Value::Object(_) => {
+                own_bytes(value) > 0 || children(value).next().is_some()
+            }
+            other => !other.is_null(),
+        };
+        let suggested = listed("examples").chain(keywords.all("default").filter(is_telling));
+        let symbols = listed("enum").filter(|symbol| !symbol.is_null()).skip(slot.ordinal);
+        let null = listed("enum").filter(|symbol| symbol.is_null());
+        let given = keywords
+            .all("const")
+            .chain((slot.ordinal == 0).then_some(suggested).into_iter().flatten())
+            .chain(symbols)
+            .chain(null);
+        let copied = self.first(given, |walk, value| {
+            walk.count(value, slot.depth)?;
+            walk.unless_rejected(value.clone(), slot)
+        });
+        if keywords.all("const").chain(keywords.all("enum")).next().is_some() {
+            return copied;
+        }
+        if let Some(value) = self.budget.optional(copied)? {
+            return Ok(value);
+        }
+        self.first(keywords.types(), |walk, name| {
+            let made = walk.made(name, keywords, slot)?;
+            walk.first(made, |walk, value| walk.unless_rejected(value, slot))
+        })
+    }
+
+    /// Counts what is within a value from the schema.
+    fn count(&mut self, value: &Value, depth: usize) -> Result<()> {
+        self.budget.text(own_bytes(value))?;
+        children(value)
+            .try_for_each(|child| self.budget.value(0, depth + 1).and_then(|()| self.count(child, depth + 1)))
+    }
+
+    fn unless_rejected(&self, value: Value, slot: &Slot<'_>) -> Result<Value> {
+        let is_rejected = self.rejected.get(&slot.pointer).is_some_and(|rejected| rejected.contains(&value));
+        if is_rejected { Err(nothing_fits()) } else { Ok(value) }
+    }
+
+    /// Returns values of a type, the most plausible first.
+    fn made(&mut self, type_name: &str, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
+        let is_even = slot.ordinal.is_multiple_of(2);
+        match type_name {
+            "object" => self.objects(keywords, slot),
+            "array" => self.arrays(keywords, slot),
+            "string" => scalars::texts(keywords, slot.name, slot.ordinal, self.budget),
+            "number" | "integer" => Ok(scalars::numbers(keywords, slot.name, slot.ordinal, type_name == "integer")),
+            "boolean" => Ok(vec![is_even.into(), (!is_even).into()]),
+            _ => Ok(vec![Value::Null]),
+        }
+    }
+
+    /// Returns the object with all members that can be made, and the one with as few as are needed.
+    fn objects(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
+        let (least, most) = keywords.counts("minProperties", "maxProperties");
+        let demanded = keywords.all("required").flat_map(children).filter_map(Value::as_str);
+        let demanded = self.names(demanded)?;
+        let declared = keywords.all("properties").filter_map(Value::as_object).flat_map(Map::keys);
+        let mut names = self.names(declared.map(String::as_str).chain(demanded.iter().copied()))?;
+        let is_map = names.is_empty() && keywords.all("additionalProperties").any(Value::is_object);
+        let further = least.saturating_sub(names.len()).max(is_map.into());
+        self.budget.steps(further)?;
+        let key = |number| if number == 1 { words::KEY.to_owned() } else { format!("{}{number}", words::KEY) };
+        let keys: Vec<_> = (1..=further).map(key).collect();
+        names.extend(keys.iter().map(String::as_str));
+
+        let required: HashSet<_> = demanded.into_iter().collect();
+        let (mut full, mut small, mut optional) = (Map::new(), Map::new(), 0);
+        for name in names {
+            let (is_required, count) = (required.contains(name), required.len() + optional);
+            let is_needed = is_required || count < least;
+            if !is_needed && (count >= most || !self.budget.fills(slot.depth + 1)) {
+                continue;
+            }
+            self.budget.steps(keywords.parts.len() * (1 + name.len() / BYTES_PER_VALUE))?;
+            let inner = slot.inner(name, if is_map { slot.name } else { name });
+            let made = self.value(keywords.of_member(name), &inner).map_err(|error| error.within(name));
+            let Some(value) = (if is_required { Some(made?) } else { self.budget.optional(made)? }) else { continue };
+            optional += usize::from(!is_required);
+            small.extend(is_needed.then(|| (name.to_owned(), value.clone())));
+            full.insert(name.to_owned(), value);
+        }
+        Ok(vec![full.into(), small.into()])
+    }
+
+    /// Returns each name once, in the given order.
+    fn names<'n>(&mut self, names: impl Iterator<Item = &'n str>) -> Result<Vec<&'n str>> {
+        let (mut seen, mut found) = (HashSet::new(), Vec::new());
+        for name in names {
+            self.budget.steps(1 + name.len() / BYTES_PER_VALUE)?;
+            found.extend(seen.insert(name).then_some(name));
+        }
+        Ok(found)
+    }
+
+    /// Returns the array with one item or its whole tuple, and the one with as few items as are needed.
+    fn arrays(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
+        let (least, most) = keywords.counts("minItems", "maxItems");
+        let least = least.max(keywords.all("contains").next().is_some().into());
+        let tuples = keywords.all("items").chain(keywords.all("prefixItems")).filter_map(Value::as_array);
+        let liked = if self.budget.fills(slot.depth + 1) { tuples.map(Vec::len).fold(1, usize::max) } else { 0 };
+        let is_unique = keywords.all("uniqueItems").any(|flag| *flag == true);
+        let mut items = Vec::new();
+        for index in 0..liked.min(most).max(least) {
+            self.budget.steps(keywords.parts.len())?;
+            let key = index.to_string();
+            let ordinal = slot.ordinal + if is_unique { index } else { 0 };
+            let made = self.value(keywords.of_item(index), &Slot { ordinal, ..slot.inner(&key, slot.name) });
+            let made = made.map_err(|error| error.within(&key));
+            let Some(item) = (if index < least { Some(made?) } else { self.budget.optional(made)? }) else { break };
+            items.push(item);
+        }
+        let fewest = items.iter().take(least).cloned().collect();
+        Ok(vec![items.into(), fewest])
+    }
+}
