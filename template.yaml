@@ -28,7 +28,7 @@ Parameters:
   Issuers: { Type: String, Default: "", AllowedPattern: '(\[.*\])?',
     Description: "Issuers of JWTs, as one line of JSON: docs/IDENTITY.md. It names secrets by their ARNs." }
   SecretArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\w/+=.@-]+(,(?!$)|$))*',
-    Description: "Each secretArn of Issuers, with commas between. The functions may read these secrets and no others." }
+    Description: "Each secretArn and clientSecretArn of Issuers, with commas between. The functions may read these secrets." }
   RequireApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether a new version needs a caller who may approve drafts: docs/DRAFTS.md." }
   SelfApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"],
@@ -70,6 +70,12 @@ Parameters:
     Description: "Whether new versions get search hints, and GET /search is answered." }
   Codecs: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Adds a function for POST /x/encode, /x/decode and /x/infer: docs/CODECS.md." }
+  Ui: { Type: String, Default: "false", AllowedValues: ["false", "true"],
+    Description: "Adds a function for the pages at /ui, which have their own sign-in in every Access mode: docs/DEPLOY-UI.md." }
+  UiUrl: { Type: String, Default: "", AllowedPattern: '(https://[^\s?#@]+/ui)?',
+    Description: "Public address of the pages, such as https://registry.example.com/ui. Needed only for OIDC or behind a proxy." }
+  UiDashboardUrl: { Type: String, Default: "", AllowedPattern: '(https://\S+)?',
+    Description: "Address of a dashboard to which the pages link, such as the output Url of infra/metrics.yaml. Empty for none." }
   ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
     Description: "Name of the table to use. If empty, the stack has a table of its own, empty at first. A stack of 0.1.0 must set it." }
   ReplicaRegion: { Type: String, Default: "", AllowedPattern: "([a-z]+(-[a-z]+)+-[0-9]+)?",
@@ -139,8 +145,10 @@ Rules:
   TheGatewayAloneIdentifies:
     RuleCondition: !Or [!Equals [!Ref Access, iam], !Equals [!Ref Access, authorizer]]
     Assertions:
-      - Assert: !And [!Equals [!Ref AnonymousRead, "false"], !Equals [!Ref Issuers, ""], !Equals [!Ref CertificateRules, ""]]
-        AssertDescription: AnonymousRead, Issuers and CertificateRules need Access=keys.
+      - Assert: !And [!Equals [!Ref AnonymousRead, "false"], !Equals [!Ref CertificateRules, ""]]
+        AssertDescription: AnonymousRead and CertificateRules need Access=keys.
+      - Assert: !Or [!Equals [!Ref Issuers, ""], !Equals [!Ref Ui, "true"]]
+        AssertDescription: Issuers need Access=keys, or Ui=true for the sign-in to the pages.
   TheWritingRegionCopiesTheAudit:
     RuleCondition: !Not [!Equals [!Ref AuditLogGroup, ""]]
     Assertions:
@@ -189,6 +197,9 @@ Conditions:
   NotesKeyUse: !And [!Not [!Condition IsReplica], !Or [!Equals [!Ref Access, keys], !Equals [!Ref Access, report-only]]]
   HasCodecs: !Equals [!Ref Codecs, "true"]
   LimitsReaders: !Not [!Equals [!Ref ReaderConcurrency, "none"]]
+  HasUi: !Equals [!Ref Ui, "true"]
+  HasUiUrl: !Not [!Equals [!Ref UiUrl, ""]]
+  AllowsUiByName: !And [!Condition HasUi, !Or [!Condition ByIam, !Condition ByOwnAuthorizer]]
   LimitsWriters: !Not [!Equals [!Ref WriterConcurrency, "none"]]
   HasAlarms: !Not [!Equals [!Ref AlarmTopicArn, ""]]
   Gradual: !And [!Condition HasAlarms, !Not [!Equals [!Ref Rollout, AllAtOnce]]]
@@ -212,7 +223,7 @@ Globals:
     # The value is the first item. SAM publishes a version if the text of a function changes, and `!Ref` is the same text for
     # every value. In this property SAM puts in the values first. So the list names every parameter that is part of a version;
     # a change of one that is missing would never reach the alias. Reserved concurrency is not part of a version.
-    Tracing: !Select
+    Tracing: &tracing !Select
       - 0
       - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref Replica, !Ref BasePath, !Ref IdRange,
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
@@ -318,7 +329,7 @@ Resources:
               Action: !Select
                 - 0
                 - [execute-api:Invoke, !Ref Access, !Ref UserPoolArn, !Ref UserPoolScopes, !Ref AuthorizerArn, !Ref DefaultEndpoint,
-                   !Ref Codecs]
+                   !Ref Codecs, !Ref Ui]
               Resource: execute-api:/*
               Condition: !If
                 - IsPrivate
@@ -338,6 +349,20 @@ Resources:
                     - !Sub execute-api:/${StageName}/GET/health
                     - !Sub execute-api:/${StageName}/GET/ready
                   - execute-api:/*
+            # Each wildcard follows stage, method and `/ui/`, so it matches no path of the API.
+            - !If
+              - AllowsUiByName
+              - Effect: Allow
+                Principal: "*"
+                Action: execute-api:Invoke
+                Resource:
+                  - !Sub execute-api:/${StageName}/GET/ui
+                  - !Sub execute-api:/${StageName}/GET/ui/*
+                  - !Sub execute-api:/${StageName}/HEAD/ui
+                  - !Sub execute-api:/${StageName}/HEAD/ui/*
+                  - !Sub execute-api:/${StageName}/POST/ui
+                  - !Sub execute-api:/${StageName}/POST/ui/*
+              - !Ref AWS::NoValue
       MethodSettings:
         - ResourcePath: /*
           HttpMethod: "*"
@@ -437,7 +462,7 @@ Resources:
           "/{proxy+}":
             { get: *read, head: *read, x-amazon-apigateway-any-method: *write,
               parameters: [&proxy { name: proxy, in: path, required: true, schema: { type: string } }] }
-          # Probes need no credentials. With IAM they do, since the resource policy then allows nobody.
+          # Probes need no credentials. With IAM they do, since the resource policy then has no Allow for them.
           "/live": &probe
             get:
               security: !If [ByIam, [{ iam: [] }], []]
@@ -485,7 +510,27 @@ Resources:
             x-amazon-apigateway-any-method: *write
           "/x/decode": *codec
           "/x/infer": *codec
-          # The same below the prefix of a context.
+          # A browser cannot sign or send a token, so the function of the pages checks its own sessions.
+          "/ui": !If
+            - HasUi
+            - get: &page
+                security: []
+                responses: *responses
+                x-amazon-apigateway-integration:
+                  type: aws_proxy
+                  httpMethod: POST
+                  uri: !Sub
+                    - arn:${AWS::Partition}:apigateway:${AWS::Region}:lambda:path/2015-03-31/functions/${Alias}/invocations
+                    - Alias: !Ref UiFunction.Alias
+              head: *page
+              post: *page
+              x-amazon-apigateway-any-method: *write
+            - !Ref AWS::NoValue
+          "/ui/{proxy+}": !If
+            - HasUi
+            - { get: *page, head: *page, post: *page, x-amazon-apigateway-any-method: *write, parameters: [*proxy] }
+            - !Ref AWS::NoValue
+          # The paths of the API below the prefix of a context.
           "/contexts": { get: *read, head: *read, x-amazon-apigateway-any-method: *write }
           "/contexts/{context}":
             { get: *read, head: *read, x-amazon-apigateway-any-method: *write,
@@ -565,7 +610,7 @@ Resources:
               - { Sid: ReadSecrets, Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: !Split [",", !Ref SecretArns] }
               - !Ref AWS::NoValue
             # The policy that SAM gives every function lets it write to every log group.
-            - !If
+            - &noAuditEvents !If
               - CopiesAudit
               - Sid: NoAuditEvents
                 Effect: Deny
@@ -604,7 +649,7 @@ Resources:
               - !Ref AWS::NoValue
             - *secrets
             - !If [CopiesAudit, { Sid: CopyAudit, Effect: Allow, Action: *writeLog, Resource: *auditLog }, !Ref AWS::NoValue]
-            - !If
+            - &writeTable !If
               - IsReplica
               - !Ref AWS::NoValue
               - Sid: WriteTable
@@ -633,6 +678,74 @@ Resources:
       LoggingConfig:
         LogGroup: !Ref ReadLogs
       Policies: *readerPolicies
+
+  UiFunction:
+    # checkov:skip=CKV_AWS_116:Calls are synchronous, so a dead-letter queue would get nothing.
+    # checkov:skip=CKV_AWS_117:The function calls nothing inside a VPC.
+    # checkov:skip=CKV_AWS_173:The environment has no secret in clear.
+    Type: AWS::Serverless::Function
+    Condition: HasUi
+    Metadata:
+      BuildMethod: rust-cargolambda
+      BuildProperties:
+        Binary: registrar-ui
+    Properties:
+      Description: The pages for people at /ui; serves no route of the API
+      CodeUri: functions/ui
+      AutoPublishAliasAllProperties: true
+      DeploymentPreference: { PassthroughCondition: true }
+      # The pages write, so WriterConcurrency=0 must stop them, too.
+      ReservedConcurrentExecutions: !If [LimitsWriters, !Ref WriterConcurrency, !Ref AWS::NoValue]
+      # Two more parameters are part of a version of this function.
+      Tracing: !Select [0, [*tracing, !Ref UiUrl, !Ref UiDashboardUrl]]
+      LoggingConfig:
+        LogGroup: !Ref UiLogs
+      Environment:
+        Variables:
+          REGISTRAR_UI_KEY_ARN: !Ref UiKey
+          REGISTRAR_UI_URL: !Ref UiUrl
+          REGISTRAR_UI_DASHBOARD_URL: !Ref UiDashboardUrl
+      Policies:
+        - Version: "2012-10-17"
+          Statement:
+            - *readTable
+            - *decrypt
+            - *secrets
+            - *noAuditEvents
+            - *writeTable
+            - { Sid: ReadUiKey, Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref UiKey }
+            # Strangers reach this function, so a flaw in it must not give them a key or a role.
+            # The partition keys are those of docs/STORAGE.md. `KEY/USE`, the last use of keys, stays writable.
+            - Sid: NoKeysOrPolicy
+              Effect: Deny
+              Action: [dynamodb:PutItem, dynamodb:UpdateItem, dynamodb:DeleteItem]
+              Resource: *tableArn
+              Condition:
+                ForAnyValue:StringLike:
+                  dynamodb:LeadingKeys: [KEY, KEY/*/*, POL, POL/*, KEK, DEK/*, EVC/*]
+
+  UiKey:
+    # checkov:skip=CKV_AWS_149:Secrets Manager encrypts the secret with its own key, and no other account reads it.
+    Type: AWS::SecretsManager::Secret
+    Condition: HasUi
+    Properties:
+      Description: Signs the sessions of the pages of registrar. A new value signs everybody out.
+      GenerateSecretString: { PasswordLength: 64, ExcludePunctuation: true }
+
+  UiLogs:
+    # checkov:skip=CKV_AWS_158:CloudWatch encrypts logs with its own key.
+    Type: AWS::Logs::LogGroup
+    Condition: HasUi
+    Properties: { RetentionInDays: !Ref LogRetentionDays }
+
+  UiPermission:
+    Type: AWS::Lambda::Permission
+    Condition: HasUi
+    Properties:
+      Action: lambda:InvokeFunction
+      FunctionName: !Ref UiFunction.Alias
+      Principal: apigateway.amazonaws.com
+      SourceArn: !Sub "arn:${AWS::Partition}:execute-api:${AWS::Region}:${AWS::AccountId}:${Api}/*"
 
   CodecPermission:
     Type: AWS::Lambda::Permission
@@ -770,6 +883,11 @@ Resources:
           - { Id: codecs, ReturnData: false, MetricStat: { Period: 60, Stat: Sum, Metric: {
               Namespace: AWS/Lambda, MetricName: Throttles, Dimensions: [{ Name: FunctionName, Value: !Ref CodecFunction }] } } }
           - !Ref AWS::NoValue
+        - !If
+          - HasUi
+          - { Id: pages, ReturnData: false, MetricStat: { Period: 60, Stat: Sum, Metric: {
+              Namespace: AWS/Lambda, MetricName: Throttles, Dimensions: [{ Name: FunctionName, Value: !Ref UiFunction }] } } }
+          - !Ref AWS::NoValue
 
   TableThrottleAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -788,7 +906,7 @@ Resources:
 Outputs:
   Url:
     Description: The value of schema.registry.url for clients
-    Value: !If
+    Value: &url !If
       - IsPrivate
       - !Sub
         - https://${Api}-${Endpoint}.execute-api.${AWS::Region}.${AWS::URLSuffix}/${StageName}
@@ -806,3 +924,11 @@ Outputs:
   WriteFunctionName:
     Description: For infra/dashboard.yaml
     Value: !Ref WriteFunction
+  PagesUrl:
+    Condition: HasUi
+    Description: The address of the pages, for a browser
+    Value: !If [HasUiUrl, !Ref UiUrl, !Join ["", [*url, /ui]]]
+  UiKeyArn:
+    Condition: HasUi
+    Description: The secret that signs the sessions of the pages
+    Value: !Ref UiKey

@@ -42,3 +42,8 @@ Resources:
               ["AWS/DynamoDB", "ConsumedReadCapacityUnits", "TableName", "${TableName}"],
               [".", "ConsumedWriteCapacityUnits", ".", "."]]}}
         ]}
+
+Outputs:
+  Url:
+    Description: The dashboard in the console, for the parameter UiDashboardUrl of the registry's stack
+    Value: !Sub "https://console.aws.amazon.com/cloudwatch/home?region=${AWS::Region}#dashboards:name=${Dashboard}"

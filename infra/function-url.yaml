@@ -40,6 +40,9 @@ Parameters:
     AllowedValues: [1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653]
   Tracing: { Type: String, Default: PassThrough, AllowedValues: [Active, PassThrough] }
   Search: { Type: String, Default: "true", AllowedValues: ["true", "false"] }
+  Ui: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
+  UiUrl: { Type: String, Default: "", AllowedPattern: '(https://[^\s?#@]+/ui)?' }
+  UiDashboardUrl: { Type: String, Default: "", AllowedPattern: '(https://\S+)?' }
   IdRange: { Type: String, Default: "", AllowedPattern: "([1-9][0-9]{0,9}-[1-9][0-9]{0,9})?" }
   KmsDataKeys:
     Type: String
@@ -67,6 +70,8 @@ Conditions:
   IsReplica: !Equals [!Ref Replica, "true"]
   UnwrapsDeks: !Not [!Equals [!Ref KekKmsKeyArns, ""]]
   WrapsDeks: !And [!Condition UnwrapsDeks, !Not [!Condition IsReplica]]
+  HasUi: !Equals [!Ref Ui, "true"]
+  HasUiUrl: !Not [!Equals [!Ref UiUrl, ""]]
   LimitsWriters: !Not [!Equals [!Ref WriterConcurrency, "none"]]
   HasAlarms: !Not [!Equals [!Ref AlarmTopicArn, ""]]
   Gradual: !And [!Condition HasAlarms, !Not [!Equals [!Ref Rollout, AllAtOnce]]]
@@ -86,7 +91,7 @@ Globals:
         - [!Ref ServerErrorAlarm, !Ref LatencyAlarm, !Ref FunctionThrottleAlarm, !Ref TableThrottleAlarm]
         - []
     # The list names every parameter that is part of a version; template.yaml says why.
-    Tracing: !Select
+    Tracing: &tracing !Select
       - 0
       - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref Replica, !Ref IdRange,
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
@@ -140,11 +145,12 @@ Resources:
       Policies:
         - Version: "2012-10-17"
           Statement:
-            - Sid: ReadTable
+            - &readTable
+              Sid: ReadTable
               Effect: Allow
               Action: [dynamodb:GetItem, dynamodb:BatchGetItem, dynamodb:Query]
               Resource: &tableArn !Sub arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${ExistingTable}
-            - !If
+            - &decrypt !If
               - Encrypts
               - Sid: DecryptDataKeys
                 Effect: Allow
@@ -167,11 +173,11 @@ Resources:
               - WrapsDeks
               - { Sid: WrapDeks, Effect: Allow, Action: "kms:Encrypt", Resource: *kekKeys, Condition: *noContext }
               - !Ref AWS::NoValue
-            - !If
+            - &secrets !If
               - ReadsSecrets
               - { Sid: ReadSecrets, Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: !Split [",", !Ref SecretArns] }
               - !Ref AWS::NoValue
-            - !If
+            - &writeTable !If
               - IsReplica
               - !Ref AWS::NoValue
               - Sid: WriteTable
@@ -183,6 +189,62 @@ Resources:
   Logs:
     # checkov:skip=CKV_AWS_158:CloudWatch encrypts logs with its own key.
     Type: AWS::Logs::LogGroup
+    Properties: { RetentionInDays: !Ref LogRetentionDays }
+
+  # template.yaml gives the reasons for the settings and rights of this function.
+  UiFunction:
+    # checkov:skip=CKV_AWS_116:Calls are synchronous, so a dead-letter queue would get nothing.
+    # checkov:skip=CKV_AWS_117:The function calls nothing inside a VPC.
+    # checkov:skip=CKV_AWS_173:The environment has no secret in clear.
+    Type: AWS::Serverless::Function
+    Condition: HasUi
+    Metadata:
+      BuildMethod: rust-cargolambda
+      BuildProperties:
+        Binary: registrar-ui
+    Properties:
+      Description: The pages for people at /ui; serves no route of the API
+      CodeUri: ../functions/ui
+      AutoPublishAliasAllProperties: true
+      DeploymentPreference: { PassthroughCondition: true }
+      ReservedConcurrentExecutions: !If [LimitsWriters, !Ref WriterConcurrency, !Ref AWS::NoValue]
+      Tracing: !Select [0, [*tracing, !Ref UiUrl, !Ref UiDashboardUrl]]
+      LoggingConfig:
+        LogGroup: !Ref UiLogs
+      FunctionUrlConfig: { AuthType: NONE }
+      Environment:
+        Variables:
+          REGISTRAR_UI_KEY_ARN: !Ref UiKey
+          REGISTRAR_UI_URL: !Ref UiUrl
+          REGISTRAR_UI_DASHBOARD_URL: !Ref UiDashboardUrl
+      Policies:
+        - Version: "2012-10-17"
+          Statement:
+            - *readTable
+            - *decrypt
+            - *secrets
+            - *writeTable
+            - { Sid: ReadUiKey, Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref UiKey }
+            - Sid: NoKeysOrPolicy
+              Effect: Deny
+              Action: [dynamodb:PutItem, dynamodb:UpdateItem, dynamodb:DeleteItem]
+              Resource: *tableArn
+              Condition:
+                ForAnyValue:StringLike:
+                  dynamodb:LeadingKeys: [KEY, KEY/*/*, POL, POL/*, KEK, DEK/*, EVC/*]
+
+  UiKey:
+    # checkov:skip=CKV_AWS_149:Secrets Manager encrypts the secret with its own key, and no other account reads it.
+    Type: AWS::SecretsManager::Secret
+    Condition: HasUi
+    Properties:
+      Description: Signs the sessions of the pages of registrar. A new value signs everybody out.
+      GenerateSecretString: { PasswordLength: 64, ExcludePunctuation: true }
+
+  UiLogs:
+    # checkov:skip=CKV_AWS_158:CloudWatch encrypts logs with its own key.
+    Type: AWS::Logs::LogGroup
+    Condition: HasUi
     Properties: { RetentionInDays: !Ref LogRetentionDays }
 
   ServerErrorAlarm:
@@ -228,6 +290,11 @@ Resources:
         - { Id: result, Expression: "SUM(METRICS())" }
         - { Id: writers, ReturnData: false, MetricStat: { Period: 60, Stat: Sum, Metric: {
             Namespace: AWS/Lambda, MetricName: Throttles, Dimensions: [{ Name: FunctionName, Value: !Ref PublicFunction }] } } }
+        - !If
+          - HasUi
+          - { Id: pages, ReturnData: false, MetricStat: { Period: 60, Stat: Sum, Metric: {
+              Namespace: AWS/Lambda, MetricName: Throttles, Dimensions: [{ Name: FunctionName, Value: !Ref UiFunction }] } } }
+          - !Ref AWS::NoValue
 
   TableThrottleAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -247,3 +314,11 @@ Outputs:
   Url:
     Description: The function URL
     Value: !GetAtt PublicFunctionUrl.FunctionUrl
+  PagesUrl:
+    Condition: HasUi
+    Description: The address of the pages, for a browser
+    Value: !If [HasUiUrl, !Ref UiUrl, !Sub "${UiFunctionUrl.FunctionUrl}ui"]
+  UiKeyArn:
+    Condition: HasUi
+    Description: The secret that signs the sessions of the pages
+    Value: !Ref UiKey

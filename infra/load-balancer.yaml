@@ -56,6 +56,9 @@ Parameters:
     AllowedValues: [1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653]
   Tracing: { Type: String, Default: PassThrough, AllowedValues: [Active, PassThrough] }
   Search: { Type: String, Default: "true", AllowedValues: ["true", "false"] }
+  Ui: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
+  UiUrl: { Type: String, Default: "", AllowedPattern: '(https://[^\s?#@]+/ui)?' }
+  UiDashboardUrl: { Type: String, Default: "", AllowedPattern: '(https://\S+)?' }
   IdRange: { Type: String, Default: "", AllowedPattern: "([1-9][0-9]{0,9}-[1-9][0-9]{0,9})?" }
   KmsDataKeys:
     Type: String
@@ -70,6 +73,11 @@ Rules:
     Assertions:
       - Assert: !And [!Equals [!Ref Access, anonymous], !Equals [!Ref TrustStoreArn, ""]]
         AssertDescription: Keys, tokens and client certificates need HTTPS. Set CertificateArn.
+  PagesNeedTls:
+    RuleCondition: !Equals [!Ref Ui, "true"]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref CertificateArn, ""]]
+        AssertDescription: A browser keeps the cookies of the pages only over HTTPS. Set CertificateArn.
   CertificatesAreVerified:
     RuleCondition: !Not [!Equals [!Ref CertificateRules, ""]]
     Assertions:
@@ -99,6 +107,8 @@ Conditions:
   WrapsDeks: !And [!Condition UnwrapsDeks, !Not [!Condition IsReplica]]
   NotesKeyUse: !And [!Not [!Condition IsReplica], !Or [!Equals [!Ref Access, keys], !Equals [!Ref Access, report-only]]]
   LimitsReaders: !Not [!Equals [!Ref ReaderConcurrency, "none"]]
+  HasUi: !Equals [!Ref Ui, "true"]
+  HasUiUrl: !Not [!Equals [!Ref UiUrl, ""]]
   LimitsWriters: !Not [!Equals [!Ref WriterConcurrency, "none"]]
   HasAlarms: !Not [!Equals [!Ref AlarmTopicArn, ""]]
   Gradual: !And [!Condition HasAlarms, !Not [!Equals [!Ref Rollout, AllAtOnce]]]
@@ -118,7 +128,7 @@ Globals:
         - [!Ref ServerErrorAlarm, !Ref LatencyAlarm, !Ref FunctionThrottleAlarm, !Ref TableThrottleAlarm]
         - []
     # The list names every parameter that is part of a version; template.yaml says why.
-    Tracing: !Select
+    Tracing: &tracing !Select
       - 0
       - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref Replica, !Ref IdRange,
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
@@ -192,6 +202,17 @@ Resources:
         - { Mode: verify, TrustStoreArn: !Ref TrustStoreArn }
         - !If [HasCertificate, { Mode: "off" }, !Ref AWS::NoValue]
       DefaultActions: [{ Type: forward, TargetGroupArn: !Ref WriteTargets }]
+
+  UiRule:
+    Type: AWS::ElasticLoadBalancingV2::ListenerRule
+    Condition: HasUi
+    Properties:
+      ListenerArn: !Ref Listener
+      Priority: 5
+      Actions: [{ Type: forward, TargetGroupArn: !Ref UiTargets }]
+      Conditions:
+        - { Field: http-request-method, HttpRequestMethodConfig: { Values: [GET, HEAD, POST] } }
+        - { Field: path-pattern, PathPatternConfig: { Values: ["/ui", "/ui/*"] } }
 
   GetRule:
     Type: AWS::ElasticLoadBalancingV2::ListenerRule
@@ -347,7 +368,7 @@ Resources:
               - { Sid: WrapDeks, Effect: Allow, Action: "kms:Encrypt", Resource: *kekKeys, Condition: *noContext }
               - !Ref AWS::NoValue
             - *secrets
-            - !If
+            - &writeTable !If
               - IsReplica
               - !Ref AWS::NoValue
               - Sid: WriteTable
@@ -395,6 +416,83 @@ Resources:
       TargetType: lambda
       Targets: [{ Id: !Ref WriteFunction.Alias }]
       # Otherwise only the last value of a repeated query parameter arrives.
+      TargetGroupAttributes: [{ Key: lambda.multi_value_headers.enabled, Value: "true" }]
+
+  # template.yaml gives the reasons for the settings and rights of this function.
+  UiFunction:
+    # checkov:skip=CKV_AWS_116:Calls are synchronous, so a dead-letter queue would get nothing.
+    # checkov:skip=CKV_AWS_117:The function calls nothing inside a VPC.
+    # checkov:skip=CKV_AWS_173:The environment has no secret in clear.
+    Type: AWS::Serverless::Function
+    Condition: HasUi
+    Metadata:
+      BuildMethod: rust-cargolambda
+      BuildProperties:
+        Binary: registrar-ui
+    Properties:
+      Description: The pages for people at /ui; serves no route of the API
+      CodeUri: ../functions/ui
+      AutoPublishAliasAllProperties: true
+      DeploymentPreference: { PassthroughCondition: true }
+      ReservedConcurrentExecutions: !If [LimitsWriters, !Ref WriterConcurrency, !Ref AWS::NoValue]
+      Tracing: !Select [0, [*tracing, !Ref UiUrl, !Ref UiDashboardUrl]]
+      LoggingConfig:
+        LogGroup: !Ref UiLogs
+      Environment:
+        Variables:
+          REGISTRAR_UI_KEY_ARN: !Ref UiKey
+          REGISTRAR_UI_URL: !Ref UiUrl
+          REGISTRAR_UI_DASHBOARD_URL: !Ref UiDashboardUrl
+      Policies:
+        - Version: "2012-10-17"
+          Statement:
+            - *readTable
+            - *decrypt
+            - *secrets
+            - *writeTable
+            - { Sid: ReadUiKey, Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref UiKey }
+            - Sid: NoKeysOrPolicy
+              Effect: Deny
+              Action: [dynamodb:PutItem, dynamodb:UpdateItem, dynamodb:DeleteItem]
+              Resource: *tableArn
+              Condition:
+                ForAnyValue:StringLike:
+                  dynamodb:LeadingKeys: [KEY, KEY/*/*, POL, POL/*, KEK, DEK/*, EVC/*]
+
+  UiKey:
+    # checkov:skip=CKV_AWS_149:Secrets Manager encrypts the secret with its own key, and no other account reads it.
+    Type: AWS::SecretsManager::Secret
+    Condition: HasUi
+    Properties:
+      Description: Signs the sessions of the pages of registrar. A new value signs everybody out.
+      GenerateSecretString: { PasswordLength: 64, ExcludePunctuation: true }
+
+  UiLogs:
+    # checkov:skip=CKV_AWS_158:CloudWatch encrypts logs with its own key.
+    Type: AWS::Logs::LogGroup
+    Condition: HasUi
+    Properties: { RetentionInDays: !Ref LogRetentionDays }
+
+  UiPermission:
+    Type: AWS::Lambda::Permission
+    Condition: HasUi
+    Properties:
+      Action: lambda:InvokeFunction
+      FunctionName: !Ref UiFunction.Alias
+      Principal: elasticloadbalancing.amazonaws.com
+      SourceArn: !Sub
+        - arn:${AWS::Partition}:elasticloadbalancing:${AWS::Region}:${AWS::AccountId}:targetgroup/registrar-ui-${Id}/*
+        - *stack
+
+  UiTargets:
+    Type: AWS::ElasticLoadBalancingV2::TargetGroup
+    Condition: HasUi
+    DependsOn: UiPermission
+    Properties:
+      Name: !Sub ["registrar-ui-${Id}", *stack]
+      TargetType: lambda
+      Targets: [{ Id: !Ref UiFunction.Alias }]
+      # Otherwise an answer can set only one cookie.
       TargetGroupAttributes: [{ Key: lambda.multi_value_headers.enabled, Value: "true" }]
 
   # The read function cannot write the last use of a key. It logs the use, and the write function gets that line.
@@ -476,6 +574,11 @@ Resources:
             Namespace: AWS/Lambda, MetricName: Throttles, Dimensions: [{ Name: FunctionName, Value: !Ref ReadFunction }] } } }
         - { Id: writers, ReturnData: false, MetricStat: { Period: 60, Stat: Sum, Metric: {
             Namespace: AWS/Lambda, MetricName: Throttles, Dimensions: [{ Name: FunctionName, Value: !Ref WriteFunction }] } } }
+        - !If
+          - HasUi
+          - { Id: pages, ReturnData: false, MetricStat: { Period: 60, Stat: Sum, Metric: {
+              Namespace: AWS/Lambda, MetricName: Throttles, Dimensions: [{ Name: FunctionName, Value: !Ref UiFunction }] } } }
+          - !Ref AWS::NoValue
 
   TableThrottleAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -498,3 +601,11 @@ Outputs:
   SecurityGroupId:
     Description: For rules that allow further clients
     Value: !Ref SecurityGroup
+  PagesUrl:
+    Condition: HasUi
+    Description: The address of the pages. Without UiUrl, put a name of the certificate in the place of the host.
+    Value: !If [HasUiUrl, !Ref UiUrl, !Sub "https://${LoadBalancer.DNSName}/ui"]
+  UiKeyArn:
+    Condition: HasUi
+    Description: The secret that signs the sessions of the pages
+    Value: !Ref UiKey

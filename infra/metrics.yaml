@@ -107,3 +107,8 @@ Resources:
       DatapointsToAlarm: 2
       TreatMissingData: notBreaching
       AlarmActions: [!Ref AlarmTopicArn]
+
+Outputs:
+  Url:
+    Description: The dashboard in the console, for the parameter UiDashboardUrl of the registry's stack
+    Value: !Sub "https://console.aws.amazon.com/cloudwatch/home?region=${AWS::Region}#dashboards:name=${Dashboard}"

@@ -2,7 +2,7 @@
 import json
 
 from deploy.routes import ANY
-from deploy.stack import APIS, OWN_AUTHORIZER, POOL, Stack, on, same
+from deploy.stack import APIS, OWN_AUTHORIZER, POOL, UI, Stack, on, same
 from openapi_spec_validator import OpenAPIV30SpecValidator
 
 STATUSES = {"ACCESS_DENIED": 403, "MISSING_AUTHENTICATION_TOKEN": 403, "REQUEST_TOO_LARGE": 413, "THROTTLED": 429,
@@ -29,5 +29,5 @@ def a_strict_validator_accepts_the_body(variant, **parameters):
 
 @on("default")
 def a_strict_validator_accepts_each_authorization(variant):
-    for mode in ({"Access": "iam"}, POOL, OWN_AUTHORIZER):
+    for mode in ({"Access": "iam"}, POOL, OWN_AUTHORIZER | UI):
         a_strict_validator_accepts_the_body(variant, **mode)

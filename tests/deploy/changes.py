@@ -1,7 +1,8 @@
 """A changed parameter reaches callers. An API is deployed again, and a function published, only under a new logical id."""
 import functools
 
-from deploy.stack import APIS, CERTIFICATE, KEYS, OWN_AUTHORIZER, POOL, SECRET, TOPIC, TRUST_STORE, VARIANTS, Refused, Stack, on, same, transformed
+from deploy.stack import (APIS, CERTIFICATE, KEYS, OWN_AUTHORIZER, POOL, SECRET, TOPIC, TRUST_STORE, UI, VARIANTS, Refused, Stack, on, same,
+                          transformed)
 
 # Another value for each parameter without `AllowedValues`. A new parameter fails the tests until it is here.
 OTHER = {
@@ -12,7 +13,7 @@ OTHER = {
     "CertificateArn": CERTIFICATE + "2", "AccessLogBucket": "logs", "TrustStoreArn": TRUST_STORE + "2", "CertificateRules": "DEFAULT",
     "UserPoolArn": POOL["UserPoolArn"] + "2", "UserPoolScopes": "registry/read", "AuthorizerArn": OWN_AUTHORIZER["AuthorizerArn"] + "2",
     "Grants": '{"*":["viewer"]}', "Issuers": "[]", "SecretArns": SECRET, "AccessCacheSeconds": 5, "AuditDays": 0, "AuditLogGroup": "audit",
-    "KekKmsKeyArns": KEYS["KmsKeyArn"] + "3",
+    "KekKmsKeyArns": KEYS["KmsKeyArn"] + "3", "UiUrl": "https://a.example/ui", "UiDashboardUrl": "https://b.example/",
 }
 # What a parameter needs beside it.
 BESIDE = {"UserPoolArn": POOL, "UserPoolScopes": POOL, "AuthorizerArn": OWN_AUTHORIZER, "StageName": OWN_AUTHORIZER,
@@ -22,11 +23,11 @@ BESIDE = {"UserPoolArn": POOL, "UserPoolScopes": POOL, "AuthorizerArn": OWN_AUTH
 @functools.cache
 def updates(variant):
     """Returns the stack before and after a change of each parameter, and of none."""
-    first = Stack(variant, **KEYS)
+    first = Stack(variant, **KEYS, **UI)
     transformed.cache_clear()
-    pairs = {"no parameter": (first, Stack(variant, **KEYS))}
+    pairs = {"no parameter": (first, Stack(variant, **KEYS, **UI))}
     for name, declared in first.transformed["Parameters"].items():
-        given = KEYS | BESIDE.get(name, {})
+        given = KEYS | UI | BESIDE.get(name, {})
         before = Stack(variant, **given) if name in BESIDE else first
         other = next(value for value in declared.get("AllowedValues") or [OTHER[name]] if str(value) != before.values[name])
         try:
@@ -45,15 +46,15 @@ def changing(variant, part):
 def exactly_the_parameters_of_the_body_make_a_deployment(variant):
     in_body = changing(variant, lambda stack: stack.body)
     same(changing(variant, lambda stack: stack.one("Stage")["DeploymentId"]), in_body)
-    assert {"Access", "UserPoolArn", "UserPoolScopes", "AuthorizerArn", "DefaultEndpoint"} <= in_body
+    assert {"Access", "UserPoolArn", "UserPoolScopes", "AuthorizerArn", "DefaultEndpoint", "Ui"} <= in_body
 
 
 @on(*VARIANTS)
 def exactly_the_parameters_of_a_function_publish_a_version(variant):
     """A version too many is an error, too: CloudFormation refuses to publish a function that has not changed."""
-    for name in Stack(variant).all("Function"):
-        published = changing(variant, lambda stack: stack.all("Alias")[name + "Aliaslive"]["FunctionVersion"])
-        same(published, changing(variant, lambda stack: stack.all("Function")[name] | {"ReservedConcurrentExecutions": None}))
+    for name in Stack(variant, **UI).all("Function"):
+        published = changing(variant, lambda stack: stack.all("Alias").get(name + "Aliaslive", {}).get("FunctionVersion"))
+        same(published, changing(variant, lambda stack: stack.all("Function").get(name, {}) | {"ReservedConcurrentExecutions": None}))
 
 
 @on(*VARIANTS)

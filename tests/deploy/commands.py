@@ -47,7 +47,8 @@ def each_variant_deploys_its_own_build_to_its_own_stack(_):
 
 @on("default")
 def the_documented_commands_have_valid_parameters(_):
-    text = "".join((ROOT / name).read_text() for name in ("README.md", "docs/DEPLOY.md", "docs/DEPLOY-ACCESS.md")).replace("\\\n", "")
+    text = "".join((ROOT / name).read_text() for name in ("README.md", "docs/DEPLOY.md", "docs/DEPLOY-ACCESS.md", "docs/DEPLOY-UI.md"))
+    text = text.replace("\\\n", "")
     with built():
         deploys = [options(line) for line in re.findall(r"^ *(sam deploy .*)", text, re.M)]
     same({deploy["config_env"] for deploy in deploys}, set(VARIANTS))

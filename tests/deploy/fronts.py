@@ -1,5 +1,5 @@
 """Who can reach each variant."""
-from deploy.stack import APIS, CERTIFICATE, OWN_AUTHORIZER, POOL, TRUST_STORE, VARIANTS, Stack, on, refuses, same
+from deploy.stack import APIS, CERTIFICATE, OWN_AUTHORIZER, POOL, TRUST_STORE, UI, VARIANTS, Stack, on, refuses, same
 
 MODES = [{}, {"Access": "iam"}, POOL, OWN_AUTHORIZER, {"Access": "report-only"}, {"Access": "anonymous"}]
 
@@ -43,8 +43,8 @@ def the_load_balancer_is_internal_and_closed(variant):
 
 @on("load-balancer")
 def targets_have_their_permission_first_and_get_repeated_parameters(variant):
-    stack = Stack(variant)
-    for name in ("ReadTargets", "WriteTargets"):
+    stack = Stack(variant, **UI)
+    for name in ("ReadTargets", "WriteTargets", "UiTargets"):
         group, permission = stack.all("TargetGroup")[name], stack.all("Permission")[stack.resources[name]["DependsOn"]]
         same(group["Targets"], [{"Id": permission["FunctionName"]}])
         same(group["TargetGroupAttributes"], [{"Key": "lambda.multi_value_headers.enabled", "Value": "true"}])
@@ -52,7 +52,7 @@ def targets_have_their_permission_first_and_get_repeated_parameters(variant):
 
 @on("load-balancer")
 def credentials_never_travel_in_clear(variant):
-    for given in ({}, {"Access": "report-only"}, {"Access": "anonymous", "TrustStoreArn": TRUST_STORE}):
+    for given in ({}, {"Access": "report-only"}, {"Access": "anonymous", "TrustStoreArn": TRUST_STORE}, {"Access": "anonymous"} | UI):
         assert refuses(variant, CertificateArn="", **given), given
 
 
@@ -108,7 +108,7 @@ def front_of(stack, permission):
 
 @on(*VARIANTS)
 def only_the_named_fronts_may_invoke_a_function(variant):
-    for given in ({}, {"Access": "anonymous"}, {"Replica": "false", "AuditLogGroup": "audit"}):
+    for given in ({}, UI, {"Access": "anonymous"}, {"Replica": "false", "AuditLogGroup": "audit"}):
         stack = Stack(variant, **given)
         for name in stack.all("Function"):
             permissions = [each for each in stack.all("Permission").values() if each["FunctionName"] == "<%sAliaslive>" % name]

@@ -4,7 +4,7 @@ import json
 import re
 from fnmatch import fnmatchcase
 
-from deploy.stack import APIS, Stack, on, same, source
+from deploy.stack import APIS, UI, Stack, on, same, source
 from samcli.lib.providers.api_provider import ApiProvider
 from samcli.lib.providers.sam_stack_provider import SamLocalStackProvider
 from serve.paths import ROOT
@@ -113,7 +113,7 @@ def only_the_codecs_reach_their_function_which_only_reads(variant):
 
 @on(*APIS)
 def each_path_takes_every_method(variant):
-    for methods in Stack(variant).body["paths"].values():
+    for methods in Stack(variant, **UI).body["paths"].values():
         same(set(methods) - {"post", "parameters"}, {"get", "head", ANY})
 
 
@@ -125,7 +125,7 @@ def sam_local_finds_a_function_for_each_path(variant):
 
 @on("load-balancer")
 def each_rule_is_within_the_quotas_of_a_load_balancer(variant):
-    rules = Stack(variant).all("ListenerRule").values()
+    rules = Stack(variant, **UI).all("ListenerRule").values()
     same(len({rule["Priority"] for rule in rules}), len(rules))
     for rule in rules:
         values = [(each.get("PathPatternConfig") or each["HttpRequestMethodConfig"])["Values"] for each in rule["Conditions"]]

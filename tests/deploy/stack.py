@@ -36,6 +36,7 @@ VARIANTS = {
 }
 # Templates without functions.
 ADDITIONS = {"custom-domain": ("infra/custom-domain.yaml", {"ApiId": "abc", "DomainName": "a.example", "CertificateArn": CERTIFICATE})}
+UI = {"Ui": "true"}
 APIS = ("default", "private", "replica")
 PSEUDO = {"AWS::Partition": "aws", "AWS::Region": "us-east-1", "AWS::AccountId": "111122223333", "AWS::StackName": "registrar",
           "AWS::URLSuffix": "amazonaws.com", "AWS::NoValue": None,
@@ -95,7 +96,8 @@ class Stack:
         self.transformed = json.loads(transformed(name, **self.values))
         self.resources = {key: self._value(resource) for key, resource in self.transformed["Resources"].items()
                           if "Condition" not in resource or self._holds(resource["Condition"])}
-        self.outputs = {key: self._value(output["Value"]) for key, output in self.transformed["Outputs"].items()}
+        self.outputs = {key: self._value(output["Value"]) for key, output in self.transformed["Outputs"].items()
+                        if "Condition" not in output or self._holds(output["Condition"])}
         self._check_references()
 
     def all(self, type_name):
@@ -130,8 +132,9 @@ class Stack:
                 raise Refused(key)
 
     def _check_references(self):
-        """Fails if a resource needs one that its condition leaves out, or if resources need each other."""
+        """Fails if a resource or an output needs a resource that its condition leaves out, or if resources need each other."""
         needs = {key: set(re.findall(r"<(\w+)", json.dumps(resource))) for key, resource in self.resources.items()}
+        same(set(re.findall(r"<(\w+)", json.dumps(self.outputs))) - set(self.resources), set())
         for key, resource in self.resources.items():
             after = resource.get("DependsOn", [])
             needs[key].update([after] if isinstance(after, str) else after)

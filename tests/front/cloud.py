@@ -32,6 +32,12 @@ class Cloud:
         self.client("dynamodb").create_table(TableName=name, **{key: described[key] for key in keys})
         return name
 
+    def new_secret(self, described):
+        """Creates a secret with a value as a template's secret asks for, and returns its ARN."""
+        secrets = self.client("secretsmanager")
+        value = secrets.get_random_password(**described["GenerateSecretString"])["RandomPassword"]
+        return secrets.create_secret(Name="generated-%d" % next(self.numbers), SecretString=value)["ARN"]
+
     def issuer(self, pool_arn):
         """Returns the `iss` of a user pool's tokens, and its JWKS."""
         pool = pool_arn.split("/")[-1]

@@ -2,10 +2,11 @@
 
     with deployed() as registry:            # or deployed("load-balancer", AnonymousRead="true")
         registry.url, registry.admin_key
+    with deployed(tls=(cert_file, key_file), Ui="true") as registry:
+        registry.ui_url                     # https, as a browser needs it for the cookies of the pages
 
 docs/DEPLOY-ACCESS.md, "What is tested", says what is modelled. The functions are beside the program under test.
 """
-import base64
 import contextlib
 import functools
 import importlib
@@ -15,7 +16,6 @@ import re
 import subprocess
 import tempfile
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from ipaddress import ip_address, ip_network
 from pathlib import Path
 
@@ -24,6 +24,7 @@ from deploy.stack import APIS, Stack
 from front import events
 from front.cloud import REGION, Cloud
 from front.gateway import Gateway
+from front.listener import listening
 from serve.process import binary, clean_env
 
 # `lambda` is a keyword.
@@ -32,42 +33,29 @@ stand_in = importlib.import_module("lambda.stand_in")
 RENAMED = {"www-authenticate", "date", "server", "connection", "content-length"}
 
 
-class Handler(BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True
-
-    def answer(self):
-        path, _, query = self.path.partition("?")
-        body = self.rfile.read(int(self.headers.get("content-length", 0)))
-        answer = self.server.answer(events.Request(self.command, path, self.headers.items(), query, body, **self.server.caller))
-        if answer is None:
-            self.close_connection = True
-            return
-        body = base64.b64decode(answer["body"]) if answer.get("isBase64Encoded") else answer["body"].encode()
-        self.send_response_only(answer["statusCode"])
-        for name, value in (answer["headers"] | {"content-length": len(body)}).items():
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(b"" if self.command == "HEAD" else body)
-
-    do_GET = do_HEAD = do_POST = do_PUT = do_DELETE = do_OPTIONS = answer
+def renamed(headers):
+    return [("x-amzn-remapped-" + name if name in RENAMED else name, value) for name, value in headers]
 
 
-class Deployment(ThreadingHTTPServer):
-    """Each function has one instance, which starts at its first event."""
+class Deployment:
+    """Each function has one instance, which starts at its first event with the variables that `stack` has then."""
 
-    def __init__(self, cloud, variant, stack, cleanup):
-        super().__init__(("127.0.0.1", 0), Handler)
+    def __init__(self, cloud, variant, stack, cleanup, tls=None):
         self.cloud, self.variant, self.stack, self.cleanup = cloud, variant, stack, cleanup
         self.table = stack.values["ExistingTable"]
-        self.gateway = Gateway(stack, cloud, self._invoke_and_rename) if variant in APIS else None
-        self.url = "http://127.0.0.1:%d%s" % (self.server_port, "/" + self.gateway.stage if self.gateway else "")
+        self.gateway = Gateway(stack, cloud, self._invoke_for_gateway) if variant in APIS else None
+        # The ARN of each secret that the stack generates, by logical id.
+        self.secrets = {name: cloud.new_secret(described) for name, described in stack.all("Secret").items()}
         # What the network and TLS say of the next requests: the last fields of `events.Request`.
         self.caller = {}
         self.logs = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
         self.functions, self.lock = {}, threading.Lock()
         # The logical id of the function that got the last event.
         self.invoked = None
+        self.url = self._listen(self.answer, tls) + ("/" + self.gateway.stage if self.gateway else "")
+        own_url = "UiFunctionUrl" in stack.resources
+        # Where the pages are, if the stack has them.
+        self.ui_url = (self._listen(functools.partial(self._by_url, "UiFunctionUrl"), tls) if own_url else self.url) + "/ui"
 
     @functools.cached_property
     def admin_key(self):
@@ -79,17 +67,17 @@ class Deployment(ThreadingHTTPServer):
         return made.stdout.strip()
 
     def answer(self, request):
-        """Returns the front's answer, or `None` if it refuses the connection."""
+        """Returns the front's answer with its headers as pairs, or `None` if the front refuses the connection."""
         if self.gateway:
             return self.gateway.answer(request)
         if self.variant == "function-url":
-            assert self.stack.one("Url")["AuthType"] == "NONE"
-            return self._invoke_and_rename(self.stack.one("Url")["TargetFunctionArn"], events.function_url(request))
+            return self._by_url("PublicFunctionUrl", request)
         (ingress,) = self.stack.one("SecurityGroup")["SecurityGroupIngress"]
         verifies = self.stack.one("Listener").get("MutualAuthentication", {}).get("Mode") == "verify"
         if ip_address(request.address) not in ip_network(ingress["CidrIp"]) or verifies and not request.certificate:
             return None
-        return self.invoke(by_load_balancer(self.stack, request.method, request.path), events.load_balancer(request, verifies))
+        answer = self.invoke(by_load_balancer(self.stack, request.method, request.path), events.load_balancer(request, verifies))
+        return answer | {"headers": events.multi_value_headers(answer)}
 
     def invoke(self, target, event):
         """Sends any event to the function whose logical id is in `target`, as the right `lambda:InvokeFunction` allows."""
@@ -99,6 +87,11 @@ class Deployment(ThreadingHTTPServer):
             if name not in self.functions:
                 self.functions[name] = self.cleanup.enter_context(self._start(name))
             return self.functions[name].send(event)
+
+    def retire(self, name):
+        """Lets a new instance take the next event of the function with this logical id."""
+        with self.lock:
+            del self.functions[name]
 
     def deliver_log(self):
         """Sends all lines so far that the subscription matches, and returns them."""
@@ -117,34 +110,44 @@ class Deployment(ThreadingHTTPServer):
     def logged(self):
         return "".join(log.read_text() for log in self.logs.iterdir())
 
-    def _invoke_and_rename(self, target, event):
+    def _listen(self, answer, tls):
+        return self.cleanup.enter_context(listening(lambda *parts: answer(events.Request(*parts, **self.caller)), tls))
+
+    def _by_url(self, name, request):
+        url = self.stack.all("Url")[name]
+        assert url["AuthType"] == "NONE"
+        answer = self.invoke(url["TargetFunctionArn"], events.function_url(request))
+        return answer | {"headers": renamed(events.headers_and_cookies(answer))}
+
+    def _invoke_for_gateway(self, target, event):
         answer = self.invoke(target, event)
-        headers = {"x-amzn-remapped-" + name if name in RENAMED else name: value for name, value in answer["headers"].items()}
-        return answer | {"headers": headers}
+        return answer | {"headers": renamed(events.merged_headers(answer))}
 
     def _start(self, name):
         function = self.stack.resources[name]
         program = Path(binary()).with_name(function["Metadata"]["BuildProperties"]["Binary"])
+        arns = {"<%s>" % secret: arn for secret, arn in self.secrets.items()}
+        variables = {key: arns.get(value, value) for key, value in self.stack.variables(name).items()}
         local = {"REGISTRAR_%s_ENDPOINT" % service: self.cloud.url for service in ("KMS", "SECRETS", "LOGS")}
         # One request runs at a time, so no event can commit behind a copy.
         local["REGISTRAR_AUDIT_COPY_DELAY_SECONDS"] = "0"
         with open(self.logs / function["Properties"]["LoggingConfig"]["LogGroup"], "ab") as log:
             try:
-                return stand_in.Function(program, self.cloud, self.table, self.stack.variables(name) | local, log)
+                return stand_in.Function(program, self.cloud, self.table, variables | local, log)
             except TimeoutError:
                 raise RuntimeError("%s did not start: %s" % (name, self.logged())) from None
 
 
 @contextlib.contextmanager
-def deployed(variant="default", cloud=None, **parameters):
-    """Yields a `Deployment` with these parameters of the template. Its table is new, unless `ExistingTable` is among them."""
+def deployed(variant="default", cloud=None, tls=None, **parameters):
+    """Yields a `Deployment` with these parameters of the template. Its table is new, unless `ExistingTable` is among them.
+
+    `tls` is the file of a certificate and the file of its key. With it the addresses are https.
+    """
     # The translator asks for a region.
     os.environ.setdefault("AWS_DEFAULT_REGION", REGION)
     with contextlib.ExitStack() as cleanup:
         cloud = cloud or cleanup.enter_context(Cloud())
         if "ExistingTable" not in parameters:
             parameters["ExistingTable"] = cloud.new_table(Stack("default").one("GlobalTable"))
-        deployment = cleanup.enter_context(Deployment(cloud, variant, Stack(variant, **parameters), cleanup))
-        threading.Thread(target=deployment.serve_forever, args=[0.02], daemon=True).start()
-        cleanup.callback(deployment.shutdown)
-        yield deployment
+        yield Deployment(cloud, variant, Stack(variant, **parameters), cleanup, tls)

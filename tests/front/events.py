@@ -1,4 +1,7 @@
-"""The event that each front makes of a request (docs/spec/lambda-events.md), and those of a log subscription and a schedule."""
+"""The event that each front makes of a request (docs/spec/lambda-events.md), and the headers that it takes from an answer.
+
+The events of a log subscription and of a schedule are here, too.
+"""
 import base64
 import gzip
 import json
@@ -36,12 +39,14 @@ def body_of(request):
     return {"body": base64.b64encode(request.body).decode(), "isBase64Encoded": True}
 
 
-def rest_api(request, stage="prod", user_arn=None, authorizer=None):
+def rest_api(request, stage="prod", user_arn=None, authorizer=None, called=None):
+    """`called` is the path as the client sent it, if it is not the stage and the path of the request."""
     query = parse_qsl(request.query, keep_blank_values=True)
     identity = {"sourceIp": request.address, "userArn": user_arn}
     if request.certificate:
         identity["clientCert"] = {"clientCertPem": request.certificate}
-    context = {"stage": stage, "apiId": "abc", "httpMethod": request.method, "identity": identity, "authorizer": authorizer}
+    context = {"stage": stage, "apiId": "abc", "httpMethod": request.method, "identity": identity, "authorizer": authorizer,
+               "path": called or "/" + stage + request.path}
     return {"httpMethod": request.method, "path": request.path, "requestContext": context, **body_of(request),
             "headers": dict(request.headers), "multiValueHeaders": by_name(request.headers),
             "queryStringParameters": dict(query) or None, "multiValueQueryStringParameters": by_name(query) or None}
@@ -49,10 +54,12 @@ def rest_api(request, stage="prod", user_arn=None, authorizer=None):
 
 def function_url(request):
     headers = by_name((name.lower(), value) for name, value in request.headers)
+    cookies = [cookie.strip() for value in headers.pop("cookie", []) for cookie in value.split(";")]
     context = {"stage": "$default", "apiId": "abc", "domainName": "abc.lambda-url.us-east-1.on.aws",
                "http": {"method": request.method, "sourceIp": request.address}}
     return {"version": "2.0", "rawPath": request.path, "rawQueryString": request.query, "requestContext": context,
-            "headers": {name: ",".join(values) for name, values in headers.items()}, **body_of(request)}
+            "headers": {name: ",".join(values) for name, values in headers.items()}, **body_of(request),
+            **({"cookies": cookies} if cookies else {})}
 
 
 def load_balancer(request, verifies=False):
@@ -63,6 +70,22 @@ def load_balancer(request, verifies=False):
     query = by_name(pair.partition("=")[::2] for pair in request.query.split("&") if pair)
     return {"httpMethod": request.method, "path": request.path, "requestContext": {"elb": {"targetGroupArn": "arn"}},
             "multiValueHeaders": headers, "multiValueQueryStringParameters": query, **body_of(request)}
+
+
+def multi_value_headers(answer):
+    """Returns the headers that a load balancer sends, as pairs. Its target groups have multi-value headers."""
+    return [(name, value) for name, values in answer.get("multiValueHeaders", {}).items() for value in values]
+
+
+def merged_headers(answer):
+    """Returns the headers that a REST API sends. A pair that is in both members counts once."""
+    multiple = multi_value_headers(answer)
+    return multiple + [pair for pair in answer.get("headers", {}).items() if pair not in multiple]
+
+
+def headers_and_cookies(answer):
+    """Returns the headers that a function URL sends. It reads no `multiValueHeaders`."""
+    return list(answer.get("headers", {}).items()) + [("set-cookie", cookie) for cookie in answer.get("cookies", [])]
 
 
 def log_lines(lines):

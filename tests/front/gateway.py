@@ -37,13 +37,14 @@ class Gateway:
         self.own_authorizer = {}
 
     def answer(self, request):
-        """Returns the answer in the form of a function's."""
+        """Returns the answer in the form of a function's, with its headers as pairs."""
         try:
-            base, path = self._mapped(request.path)
+            called = request.path
+            base, path = self._mapped(called)
             request = dataclasses.replace(request, path=path)
             operation = operation_of(self.stack, request.method, path)
             caller = self._authorize(operation["security"], request)
-            event = events.rest_api(dataclasses.replace(request, path=base + path), self.stage, **caller)
+            event = events.rest_api(dataclasses.replace(request, path=base + path), self.stage, called=called, **caller)
             return self.invoke(operation["x-amazon-apigateway-integration"]["uri"], event)
         except GatewayResponse as name:
             return self._own_answer(str(name))
@@ -59,7 +60,7 @@ class Gateway:
     def _own_answer(self, name):
         response = self.stack.body["x-amazon-apigateway-gateway-responses"][name]
         headers = {key.split(".")[-1]: value.strip("'") for key, value in response.get("responseParameters", {}).items()}
-        return {"statusCode": int(response["statusCode"]), "headers": headers | {"content-type": "application/json"},
+        return {"statusCode": int(response["statusCode"]), "headers": [*headers.items(), ("content-type", "application/json")],
                 "body": response["responseTemplates"]["application/json"].replace("$context.error.messageString", json.dumps(name))}
 
     def _authorize(self, security, request):
