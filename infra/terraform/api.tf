@@ -27,9 +27,9 @@ locals {
       ]
     },
   ]
-  methods_of = merge([for group in local.routes : { for path in group.paths : path => group.methods }]...)
+  methods_of = merge([for group in concat(local.routes, var.ui ? local.page_routes : []) : { for path in group.paths : path => group.methods }]...)
   operations = { for key in local.functions : key => {
-    security                        = local.by_iam ? [{ iam = [] }] : []
+    security                        = local.by_iam && key != "ui" ? [{ iam = [] }] : []
     responses                       = { "200" = { description = "The answer of the function with any status" } }
     x-amazon-apigateway-integration = { type = "aws_proxy", httpMethod = "POST", uri = aws_lambda_function.this[key].invoke_arn }
   } }
@@ -76,6 +76,7 @@ locals {
     [merge(local.every_call, { Effect = "Deny", Condition = local.outsiders[local.endpoint_type] })],
     # An Allow would let in callers whom IAM does not allow.
     local.by_iam ? [] : [merge(local.every_call, { Effect = "Allow" })],
+    local.by_iam && var.ui ? [merge(local.every_call, { Effect = "Allow", Resource = local.page_calls })] : [],
   )
 
   signature = { type = "apiKey", name = "Authorization", "in" = "header", x-amazon-apigateway-authtype = "awsSigv4" }

@@ -1,5 +1,5 @@
 locals {
-  functions     = toset(["read", "write"])
+  functions     = toset(concat(["read", "write"], var.ui ? ["ui"] : []))
   notes_key_use = contains(["keys", "report-only"], var.access)
 
   environment = {
@@ -54,8 +54,8 @@ locals {
       Resource = var.secret_arns
     }
   }
-  table_rights = { read = ["ReadTable"], write = ["ReadTable", "WriteTable"] }
-  kek_rights   = { read = ["UnwrapDeks"], write = ["UnwrapDeks", "WrapDeks"] }
+  table_rights = { read = ["ReadTable"], write = ["ReadTable", "WriteTable"], ui = ["ReadTable", "WriteTable"] }
+  kek_rights   = { read = ["UnwrapDeks"], write = ["UnwrapDeks", "WrapDeks"], ui = [] }
   other_rights = compact([var.kms_data_keys == "" ? "" : "DecryptDataKeys", length(var.secret_arns) == 0 ? "" : "ReadSecrets"])
 }
 
@@ -82,6 +82,7 @@ resource "aws_iam_role_policy" "this" {
     Statement = concat(
       [for sid in concat(local.table_rights[each.key], local.other_rights) : merge({ Sid = sid, Effect = "Allow" }, local.statements[sid])],
       [for sid in local.kek_rights[each.key] : merge({ Sid = sid, Effect = "Allow" }, local.statements[sid]) if length(var.kek_kms_key_arns) > 0],
+      [for sid, statement in local.page_statements : merge({ Sid = sid }, statement) if each.key == "ui"],
       [{
         Sid      = "WriteOwnLog"
         Effect   = "Allow"
@@ -103,13 +104,14 @@ resource "aws_lambda_function" "this" {
   handler                        = "bootstrap"
   architectures                  = [var.architecture]
   memory_size                    = var.memory_size
-  reserved_concurrent_executions = lookup(var.concurrency, each.key, -1)
+  reserved_concurrent_executions = lookup(var.concurrency, each.key == "ui" ? "write" : each.key, -1)
   # Below the 29 seconds that API Gateway waits, so that the client gets the function's own answer.
   timeout = 25
 
   environment {
     variables = merge(
       { for name, value in local.environment : name => value if value != "" },
+      { for name, value in local.page_environment : name => value if value != "" && each.key == "ui" },
       each.key == "write" && local.notes_key_use ? { REGISTRAR_FRONTS = "rest-api,key-use-log" } : {},
     )
   }

@@ -1,6 +1,15 @@
+locals {
+  url = "https://${local.api_host}.execute-api.${local.region}.${data.aws_partition.this.dns_suffix}/${aws_api_gateway_stage.this.stage_name}"
+}
+
 output "url" {
   description = "The value of schema.registry.url for clients."
-  value       = "https://${local.api_host}.execute-api.${local.region}.${data.aws_partition.this.dns_suffix}/${aws_api_gateway_stage.this.stage_name}"
+  value       = local.url
+}
+
+output "pages_url" {
+  description = "The address of the pages, if ui is true."
+  value       = var.ui ? coalesce(var.ui_url, "${local.url}/ui") : null
 }
 
 output "table_name" {

@@ -12,7 +12,7 @@ variable "code_bucket" {
 }
 
 variable "code_key_prefix" {
-  description = "The part of the keys before registrar-read.zip and registrar-write.zip. New code needs a new prefix."
+  description = "The part of the keys before registrar-read.zip and the other zips. New code needs a new prefix."
   type        = string
 }
 
@@ -37,7 +37,7 @@ variable "memory_size" {
 }
 
 variable "concurrency" {
-  description = "Reserved concurrency, such as { write = 0 }, which stops that function."
+  description = "Reserved concurrency, such as { write = 0 }, which stops that function. The pages reserve the value of write once more."
   type        = map(number)
   default     = {}
   validation {
@@ -55,8 +55,8 @@ variable "access" {
     error_message = "Use keys, iam, report-only or anonymous."
   }
   validation {
-    condition     = var.access != "iam" || (!var.anonymous_read && var.issuers == "")
-    error_message = "anonymous_read and issuers need access = keys."
+    condition     = var.access != "iam" || (!var.anonymous_read && (var.issuers == "" || var.ui))
+    error_message = "anonymous_read needs access = keys. So do issuers, unless ui is true."
   }
 }
 
@@ -99,7 +99,7 @@ variable "issuers" {
 }
 
 variable "secret_arns" {
-  description = "Each secretArn of issuers."
+  description = "Each secretArn and clientSecretArn of issuers."
   type        = list(string)
   default     = []
   validation {
@@ -130,6 +130,42 @@ variable "search" {
   description = "Whether new versions get search hints, and GET /search is answered."
   type        = bool
   default     = true
+}
+
+variable "ui" {
+  description = "Adds a function for the pages at /ui, which have their own sign-in in every mode: docs/DEPLOY-UI.md."
+  type        = bool
+  default     = false
+}
+
+variable "ui_key_arn" {
+  description = "A secret of at least 32 random bytes that signs the sessions. The module generates none, since its state would hold the value."
+  type        = string
+  default     = ""
+  validation {
+    condition     = !var.ui || (can(regex("^arn:[^*?]+$", var.ui_key_arn)) && !contains(var.secret_arns, var.ui_key_arn))
+    error_message = "ui needs the ARN of a secret, without wildcards. It must not be in secret_arns, which every function may read."
+  }
+}
+
+variable "ui_url" {
+  description = "Public address of the pages. Needed only for OIDC or behind a proxy."
+  type        = string
+  default     = ""
+  validation {
+    condition     = can(regex("^(https://[^\\s?#@]+/ui)?$", var.ui_url))
+    error_message = "Give an address such as https://registry.example.com/ui."
+  }
+}
+
+variable "ui_dashboard_url" {
+  description = "Address of a dashboard to which the pages link. Empty for none."
+  type        = string
+  default     = ""
+  validation {
+    condition     = can(regex("^(https://\\S+)?$", var.ui_dashboard_url))
+    error_message = "Give an address that begins with https://."
+  }
 }
 
 variable "ids_by" {

@@ -29,3 +29,8 @@ override_resource {
   target = aws_lambda_function.this["write"]
   values = { arn = "arn:aws:lambda:us-east-1:111122223333:function:write", invoke_arn = "<WriteFunction>" }
 }
+
+override_resource {
+  target = aws_lambda_function.this["ui"]
+  values = { arn = "arn:aws:lambda:us-east-1:111122223333:function:ui", invoke_arn = "<UiFunction>" }
+}

@@ -18,13 +18,17 @@ from serve.checks import Checks
 from serve.paths import ROOT
 
 CODE = {"code_bucket": "bucket", "code_key_prefix": "v1/", "existing_table": "schemas"}
+UI_KEY = SECRET + "-pages"
 RUNS = {
     "default": {},
     "private_iam": {"access": "iam", "vpc_endpoint_ids": ["vpce-0a", "vpce-0b"], "throttling_rate": 7},
     "secrets": {"allowed_cidrs": ["203.0.113.0/24", "10.0.0.0/8"], "secret_arns": [SECRET], "issuers": "[]", "anonymous_read": True,
                 "kms_data_keys": KEYS["KmsDataKeys"], "kms_key_arn": KEYS["KmsKeyArn"], "kek_kms_key_arns": KEK_KEYS},
+    "pages": {"ui": True, "ui_key_arn": UI_KEY, "ui_dashboard_url": "https://b.example/#c", "kek_kms_key_arns": KEK_KEYS},
+    "pages_iam": {"ui": True, "ui_key_arn": UI_KEY, "ui_url": "https://a.example/ui", "access": "iam", "issuers": "[]"},
 }
-REFUSED = {"allowed_cidrs": [], "access": "open", "secret_arns": ["*"], "existing_table": "*"}
+REFUSED = {"allowed_cidrs": [], "access": "open", "secret_arns": ["*"], "existing_table": "*", "ui_url": "http://a/ui",
+           "ui_dashboard_url": "http://b"}
 checks = Checks()
 
 
@@ -38,6 +42,7 @@ def applied():
     blocks = [Path(__file__).with_name("mocks.tftest.hcl").read_text(),
               run_block("own_table", {"existing_table": ""}, "command = plan"),
               run_block("refused", REFUSED, "command = plan", "expect_failures = [var.%s]" % ", var.".join(REFUSED)),
+              run_block("no_ui_key", {"ui": True}, "command = plan", "expect_failures = [var.ui_key_arn]"),
               *(run_block(*run) for run in RUNS.items())]
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(ROOT / "infra/terraform", folder, dirs_exist_ok=True)
@@ -48,6 +53,11 @@ def applied():
     events = [json.loads(line) for line in done.stdout.splitlines()]
     checks.true(done.returncode == 0, "terraform test", str([event["diagnostic"] for event in events if "diagnostic" in event]))
     return {event["@testrun"]: event["test_state"] for event in events if "test_state" in event}
+
+
+def with_ui_key(part):
+    """Puts the secret that the module is given in the place of the one that the template generates."""
+    return json.loads(json.dumps(part).replace("<UiKey>", UI_KEY))
 
 
 def compare(run, state):
@@ -66,12 +76,12 @@ def compare(run, state):
     equal(str(made["aws_api_gateway_method_settings.this"]["settings"][0]["throttling_rate_limit"]), stack.values["ThrottlingRate"], "rate")
     equal(sorted(values["principal"] for address, values in made.items() if address.startswith("aws_lambda_permission")),
           sorted(permission["Principal"] for permission in stack.all("Permission").values()), "who may invoke")
-    for key in ("read", "write"):
-        variables = {name: value for name, value in stack.variables(key.title() + "Function").items() if value}
+    for key in (name.removesuffix("Function").lower() for name in stack.all("Function")):
+        variables = with_ui_key({name: value for name, value in stack.variables(key.title() + "Function").items() if value})
         equal(made['aws_lambda_function.this["%s"]' % key]["environment"][0]["variables"], variables, "environment of " + key)
         rights = {one["Sid"]: one for one in json.loads(made['aws_iam_role_policy.this["%s"]' % key]["policy"])["Statement"]}
         equal(rights.pop("WriteOwnLog")["Resource"], made['aws_cloudwatch_log_group.this["%s"]' % key]["arn"] + ":*", "log of " + key)
-        equal(rights, statements_of(stack, key), "rights of " + key)
+        equal(rights, with_ui_key(statements_of(stack, key)), "rights of " + key)
 
 
 if __name__ == "__main__":

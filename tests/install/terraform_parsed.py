@@ -6,7 +6,7 @@ import subprocess
 from deploy.stack import KEK_KEYS, KEYS, SECRET, Stack
 from serve.paths import ROOT
 
-OWN_VARIABLES = {"name", "code_bucket", "code_key_prefix", "concurrency"}
+OWN_VARIABLES = {"name", "code_bucket", "code_key_prefix", "concurrency", "ui_key_arn"}
 PARSE = "import hcl2, json, sys; json.dump(hcl2.load(sys.stdin), sys.stdout)"
 
 
@@ -43,19 +43,24 @@ def filled(node, values):
 
 def check_tables(checks, local, defaults):
     stack = Stack("default", ExistingTable="schemas", SecretArns=SECRET, Grants="{}", Issuers="[]", IdRange="5-9", BasePath="/r", **KEYS,
-                  KekKmsKeyArns=",".join(KEK_KEYS))
+                  KekKmsKeyArns=",".join(KEK_KEYS), Ui="true", UiUrl="https://a/ui", UiDashboardUrl="https://b")
     values = {"${var.%s}" % name: stack.values[parameter_name(name)] for name in defaults} | {
         "${var.secret_arns}": [SECRET], "${var.allowed_cidrs}": defaults["allowed_cidrs"], "${local.table_name}": "schemas",
         "${var.kek_kms_key_arns}": KEK_KEYS, '${join(",", var.kek_kms_key_arns)}': ",".join(KEK_KEYS),
-        "${local.table_arn}": "arn:aws:dynamodb:us-east-1:111122223333:table/schemas"}
+        "${var.ui_key_arn}": "<UiKey>", "${local.table_arn}": "arn:aws:dynamodb:us-east-1:111122223333:table/schemas"}
     local = filled(local, values)
-    routes = {(path, *method) for group in local["routes"] for path in group["paths"] for method in group["methods"].items()}
+    routes = {(path, *method) for group in local["routes"] + local["page_routes"]
+              for path in group["paths"] for method in group["methods"].items()}
     checks.equal(routes ^ {(*call, to[0]) for call, to in routes_of(stack.body).items()}, set(), "terraform: the function of each route")
     checks.equal(local["environment"], {name: value for name, value in stack.variables("ReadFunction").items() if value},
                  "terraform: environment")
+    checks.equal(local["environment"] | local["page_environment"],
+                 {name: value for name, value in stack.variables("UiFunction").items() if value}, "terraform: environment of the pages")
     for function, sids in local["table_rights"].items():
         sids = [*sids, *local["kek_rights"][function], "DecryptDataKeys", "ReadSecrets"]
         rights = {sid: {"Sid": sid, "Effect": "Allow"} | local["statements"][sid] for sid in sids}
+        if function == "ui":
+            rights |= {sid: {"Sid": sid} | statement for sid, statement in local["page_statements"].items()}
         checks.equal(rights, statements_of(stack, function), "terraform: rights of " + function)
     checks.equal(local["every_call"] | {"Effect": "Deny", "Condition": local["outsiders"]["REGIONAL"]},
                  stack.body["x-amazon-apigateway-policy"]["Statement"][0], "terraform: other addresses are denied")
