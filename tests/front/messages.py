@@ -20,8 +20,8 @@ def messages_are_decoded_only_with_the_parameter_and_a_key(variant, cloud):
 
 
 @on("default")
-def only_one_function_carries_the_libraries_although_all_are_built_together(variant, cloud):
-    for name in "read", "write", "codec":
+def only_codecs_and_pages_carry_the_libraries_although_all_are_built_together(variant, cloud):
+    for name in "read", "write", "codec", "ui":
         program = Path(binary()).with_name("registrar-" + name).read_bytes()
         # Panics name the folders of their sources, also in a stripped program.
-        same({library in program for library in (b"apache-avro-0.", b"prost-reflect-0.", b"jsonschema-0.")}, {name == "codec"})
+        same({library in program for library in (b"apache-avro-0.", b"prost-reflect-0.", b"jsonschema-0.")}, {name in ("codec", "ui")})

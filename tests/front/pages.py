@@ -33,6 +33,7 @@ def check_page(visitor, page):
 
 
 def check_sign_in(registry, visitor):
+    visitor.cookies.clear()
     page = visitor.get("/sign-in")
     same(registry.invoked, "UiFunction")
     check_page(visitor, page)
@@ -45,7 +46,7 @@ def check_sign_in(registry, visitor):
     check_page(visitor, visitor.get("/subjects"))
 
 
-def is_signed_in(visitor):
+def sees_subjects(visitor):
     answer = visitor.get("/subjects").leads_to
     assert answer in ((200, ""), (303, visitor.root + "/sign-in")), answer
     return answer[0] == 200
@@ -65,7 +66,7 @@ def a_key_signs_in_without_the_gateway_and_its_session_opens_only_the_pages(vari
     for mode, refused in MODES[variant]:
         with deployed(variant, cloud, TLS, **UI, **mode) as registry:
             visitor = Visitor(registry.ui_url)
-            same((mode, is_signed_in(visitor)), (mode, False))
+            same((mode, sees_subjects(visitor)), (mode, mode == REPORT_ONLY))
             check_sign_in(registry, visitor)
             # With report-only, the list of keys is still closed.
             for path in ["/x/keys"] + ["/subjects", "/subjects/ui/versions", "/subjects/GET/ui/a"] * (mode != REPORT_ONLY):
@@ -91,7 +92,7 @@ def the_function_has_no_api_and_takes_no_key_from_a_header(variant, cloud):
         visitor = Visitor(registry.ui_url)
         same(visitor.send("GET", visitor.root + "/subjects", headers=key).leads_to, (303, visitor.root + "/sign-in"))
         same(visitor.sign_in(registry.admin_key, origin="https://other.example").status, 403)
-        assert not is_signed_in(visitor)
+        assert not sees_subjects(visitor)
 
 
 @on(*FRONTS)
@@ -100,11 +101,12 @@ def a_session_outlasts_an_instance_but_not_its_secret(variant, cloud):
         visitor = Visitor(registry.ui_url)
         visitor.sign_in(registry.admin_key)
         registry.retire("UiFunction")
-        assert is_signed_in(visitor)
+        assert sees_subjects(visitor)
         cloud.client("secretsmanager").put_secret_value(SecretId=registry.secrets["UiKey"], SecretString=secrets.token_hex(32))
         registry.retire("UiFunction")
-        assert not is_signed_in(visitor)
-        check_sign_in(registry, visitor)
+        assert not sees_subjects(visitor)
+        visitor.sign_in(registry.admin_key)
+        assert sees_subjects(visitor)
 
 
 @on("default")
@@ -136,7 +138,16 @@ def the_role_denies_the_items_of_a_key_and_nothing_that_a_sign_in_writes(variant
         same({partition.split("/")[0] for partition in writable}, {"META", "CFG", "EV", "."})
         visitor = Visitor(registry.ui_url)
         visitor.sign_in(key)
-        assert is_signed_in(visitor)
+        assert sees_subjects(visitor)
         written = {item["pk"]["S"] for item in items(registry) if item not in before}
         assert "KEY/USE" in written
         same([partition for partition in written if may_not_write(registry.stack, partition)], [])
+
+
+@on("replica")
+def a_sign_in_to_a_replica_writes_nothing(variant, cloud):
+    with deployed("default", cloud) as writer, deployed(variant, cloud, TLS, **UI, ExistingTable=writer.table) as registry:
+        key, visitor = writer.admin_key, Visitor(registry.ui_url)
+        before = items(registry)
+        visitor.sign_in(key)
+        same((sees_subjects(visitor), items(registry)), (True, before))
