@@ -1,10 +1,10 @@
 //! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/EXPORT.md` has the format.
 
-use super::indent::indented;
 use crate::transfer::config;
 use crate::transfer::files::{self, at, checksum};
 use crate::transfer::inventory::{Inventory, SettingKind, scope_of, shown};
 use crate::transfer::version::{Content, StoredReference, StoredState, StoredVersion, VersionKey};
+use registrar_formats::json_text::indented;
 use registrar_model::Subject;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -3,7 +3,6 @@
 pub(super) mod bundle;
 pub(super) mod folder;
 pub(super) mod glue;
-mod indent;
 pub(super) mod server;
 pub(super) mod signature;
 pub(super) mod topic_dump;

@@ -8,10 +8,12 @@
 //! writer have stacks of their own. Nesting is limited to [`MAX_DEPTH`] levels and a number to [`MAX_NUMBER_LENGTH`]
 //! characters, the limits of Confluent's JSON library.
 
+mod indent;
 mod reader;
 mod tree;
 mod writer;
 
+pub use indent::indented;
 pub use reader::{JsonError, JsonSyntax, MAX_DEPTH, MAX_NUMBER_LENGTH};
 pub use tree::{Json, JsonKind, Value};
 pub use writer::{KeyOrder, utf16_order, write, write_string};

@@ -12,6 +12,7 @@
 //! ```
 
 mod changes;
+mod field_tree;
 mod inspect;
 mod lint;
 mod pairing;
@@ -19,6 +20,7 @@ mod remedy;
 
 pub use crate::outline::{Declaration, Facts, Links, Outline, SubschemaRole, TypeOutline};
 pub use changes::{Change, changes};
+pub use field_tree::{TreeRow, field_tree};
 pub use inspect::{Fingerprints, field_at, fingerprints, links, outline};
 pub use lint::{Lint, LintRule, lint};
 pub use remedy::{Direction, remedy};

@@ -23,7 +23,7 @@ impl PathSteps {
         Ok(())
     }
 
-    pub(super) fn fits(&mut self, pattern: &str, path: &str) -> Result<bool, SchemaError> {
+    pub(crate) fn fits(&mut self, pattern: &str, path: &str) -> Result<bool, SchemaError> {
         self.take(pattern.len() + 1)?;
         let Some((_, end)) = pattern.rsplit_once(['*', '?']) else { return Ok(pattern == path) };
         if !path.ends_with(end) {

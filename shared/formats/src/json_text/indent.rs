@@ -1,7 +1,10 @@
 //! JSON with one member on a line, for review. Only white space changes: a parser would change the digits of numbers.
 
-/// Returns a JSON text indented by two spaces, with a line end.
-pub(super) fn indented(json: &str) -> String {
+/// Deeper lines begin in the same column. Otherwise a deep text would grow a thousand times.
+const MAX_LEVELS: usize = 32;
+
+/// Returns a JSON text indented by two spaces for each of its first 32 levels, with a line end.
+pub fn indented(json: &str) -> String {
     let (mut text, mut depth) = (String::new(), 0_usize);
     let (mut in_string, mut is_escaped) = (false, false);
     for character in json.chars() {
@@ -13,7 +16,7 @@ pub(super) fn indented(json: &str) -> String {
             let (has_opened, closes) = (text.ends_with(['{', '[']), matches!(character, '}' | ']'));
             depth = (depth + usize::from(has_opened)).saturating_sub(usize::from(closes));
             if has_opened != closes || text.ends_with(',') {
-                text.extend(["\n", &"  ".repeat(depth)]);
+                text.extend(["\n", &"  ".repeat(depth.min(MAX_LEVELS))]);
             }
             text.push(character);
             text.extend((character == ':').then_some(' '));

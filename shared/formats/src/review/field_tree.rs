@@ -1,0 +1,188 @@
+//! An outline as a tree: each field is followed by the fields of its type.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use registrar_model::SchemaType;
+
+use crate::SchemaError;
+use crate::outline::{Declaration, Outline, SubschemaRole, TypeOutline};
+use crate::search::PathSteps;
+
+/// A type, a field or a symbol in the tree. A list of rows needs no recursion, however deep the schema is.
+#[derive(Clone, Debug)]
+pub struct TreeRow<'a> {
+    /// The number of rows above it that enclose it.
+    pub depth: usize,
+    /// Its name. In JSON Schema that of the property or definition, or else the keyword.
+    pub name: String,
+    /// Its type, documentation, default and more.
+    pub declaration: &'a Declaration,
+    /// Its tags, those in the text and those of the metadata.
+    pub tags: BTreeSet<&'a str>,
+}
+
+/// Returns the rows of the tree, in order. The fields of a named type follow its first use. `tags_by_path` has the tags of the
+/// metadata, each after the pattern of the paths that it is for.
+///
+/// # Errors
+/// [`SchemaError`] if the paths take too long to compare with the patterns.
+pub fn field_tree<'a>(outline: &'a Outline, tags_by_path: &[(&str, &'a str)]) -> Result<Vec<TreeRow<'a>>, SchemaError> {
+    let mut tree = Tree { rows: Vec::new(), tags_by_path, steps: PathSteps::default() };
+    if outline.schema_type == SchemaType::Json {
+        outline.types.iter().try_for_each(|root| tree.add_subschemas(root))?;
+    } else {
+        tree.add_named_types(outline)?;
+    }
+    Ok(tree.rows)
+}
+
+struct Tree<'a, 'p> {
+    rows: Vec<TreeRow<'a>>,
+    tags_by_path: &'p [(&'p str, &'a str)],
+    steps: PathSteps,
+}
+
+impl<'a> Tree<'a, '_> {
+    /// `path` is `None` for a row that tags cannot name.
+    fn add(
+        &mut self,
+        depth: usize,
+        name: &str,
+        declaration: &'a Declaration,
+        path: Option<&str>,
+    ) -> Result<(), SchemaError> {
+        let mut tags: BTreeSet<_> = declaration.facts.tags.iter().map(String::as_str).collect();
+        if let Some(path) = path {
+            for (pattern, tag) in self.tags_by_path {
+                tags.extend(self.steps.fits(pattern, path)?.then_some(*tag));
+            }
+        }
+        self.rows.push(TreeRow { depth, name: name.to_owned(), declaration, tags });
+        Ok(())
+    }
+
+    /// The outline has each subschema after the one around it.
+    fn add_subschemas(&mut self, root: &'a TypeOutline) -> Result<(), SchemaError> {
+        let title = root.head.attributes.get("title").map_or("(schema)", |title| title.trim_matches('"'));
+        self.add(0, title, &root.head, Some("$"))?;
+        let mut around = vec![("", "$".to_owned())];
+        for field in &root.fields {
+            let steps = |pointer| field.name.strip_prefix(pointer).and_then(|rest: &str| rest.strip_prefix('/'));
+            while around.len() > 1 && around.last().is_some_and(|(pointer, _)| steps(*pointer).is_none()) {
+                around.pop();
+            }
+            let Some((pointer, path)) = around.last() else { continue };
+            let steps = steps(*pointer).unwrap_or(&field.name);
+            let unescaped = |text: &str| text.replace("~1", "/").replace("~0", "~");
+            let last = unescaped(steps.rsplit('/').next().unwrap_or(steps));
+            let (name, path) = match field.facts.role {
+                SubschemaRole::Property => (last.clone(), format!("{path}.{last}")),
+                SubschemaRole::Definition => {
+                    (unescaped(steps), format!("{path}.{}", unescaped(&steps.replace('/', "."))))
+                }
+                SubschemaRole::Part => (format!("({})", unescaped(steps)), path.clone()),
+            };
+            self.add(around.len(), &name, field, (field.facts.role != SubschemaRole::Part).then_some(&path))?;
+            around.push((&field.name, path));
+        }
+        Ok(())
+    }
+
+    fn add_named_types(&mut self, outline: &'a Outline) -> Result<(), SchemaError> {
+        let types = NamedTypes::of(outline);
+        let mut shown = HashSet::new();
+        for root in outline.types.iter().filter(|one| one.head.kind != "file") {
+            let mut waiting = vec![(0, root, None)];
+            while let Some((depth, owner, field)) = waiting.pop() {
+                let declaration: &Declaration = field.unwrap_or(&owner.head);
+                if field.is_none() && !shown.insert(std::ptr::from_ref(owner)) {
+                    continue;
+                }
+                let path = [types.package, &field.map_or_else(|| owner.head.name.clone(), |one| owner.path_of(one))];
+                let path = (declaration.kind != "symbol").then(|| path.join("."));
+                let path = path.as_deref().map(|path| path.trim_start_matches('.'));
+                self.add(depth, &declaration.name, declaration, path)?;
+                if field.is_none() && !owner.fields.is_empty() {
+                    waiting.extend(owner.fields.iter().rev().map(|field| (depth + 1, owner, Some(field))));
+                } else {
+                    let used = declaration.kind.split(['<', '>', ',', ' ', '(', ')']).rev();
+                    let used = used.filter_map(|name| types.find(name, &owner.head.name));
+                    waiting.extend(used.map(|used| (depth + 1, used, None)));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The types of Avro or Protobuf, by the names that fields use.
+struct NamedTypes<'a> {
+    by_name: HashMap<&'a str, &'a TypeOutline>,
+    /// Empty for Avro, whose names are full.
+    package: &'a str,
+    has_scopes: bool,
+}
+
+impl<'a> NamedTypes<'a> {
+    fn of(outline: &'a Outline) -> Self {
+        let has_scopes = outline.schema_type == SchemaType::Protobuf;
+        let named = outline.types.iter().filter(|one| one.head.kind != "extend");
+        Self {
+            by_name: named.map(|one| (one.head.name.as_str(), one)).collect(),
+            package: outline.namespace.as_deref().filter(|_| has_scopes).unwrap_or_default(),
+            has_scopes,
+        }
+    }
+
+    /// Protobuf looks for a name from the innermost message outwards.
+    fn find(&self, name: &str, within: &str) -> Option<&'a TypeOutline> {
+        let scopes = std::iter::successors(Some(within), |scope| Some(scope.rsplit_once('.')?.0));
+        let mut nested = scopes.take_while(|_| self.has_scopes).map(|scope| format!("{scope}.{name}"));
+        let name = name.trim_start_matches('.');
+        let without_package = name.strip_prefix(self.package).and_then(|rest| rest.strip_prefix('.'));
+        let found = nested.find_map(|name| self.by_name.get(name.as_str()));
+        found.or_else(|| self.by_name.get(without_package.unwrap_or(name))).copied()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::review::outline;
+    use crate::{Strictness, parse};
+
+    #[test]
+    fn fields_follow_the_first_use_of_their_type() {
+        for (schema_type, text, expected) in [
+            (
+                SchemaType::Avro,
+                r#"{"type":"record","name":"s.A","fields":[{"name":"b","type":["null",{"type":"record","name":"B","fields":[
+                    {"name":"email","type":"string"},{"name":"again","type":["null","A"]}]}]},{"name":"c","type":"B"}]}"#,
+                "0 s.A|1 b|2 s.B|3 email PII|3 again|1 c",
+            ),
+            (SchemaType::Avro, r#"{"type":"array","items":{"type":"enum","name":"E","symbols":["X"]}}"#, "0 (schema)|1 E|2 X"),
+            (
+                SchemaType::Protobuf,
+                "syntax = \"proto3\"; package s; message A { map<string, B> b = 1; .s.C c = 2; message B { string email = 1; } }
+                 message B { A a = 1; } enum C { X = 0; }",
+                "0 A|1 b|2 A.B|3 email PII|1 c Exact|2 C|3 X|0 B|1 a",
+            ),
+            (
+                SchemaType::Json,
+                r#"{"title":"T","properties":{"a":{"items":{"properties":{"email":{}}}},"a/b":{"confluent:tags":["Own"]}},
+                    "definitions":{"D":{"properties":{"x":{}}}}}"#,
+                "0 T|1 a|2 (items)|3 email PII|1 a/b Own|1 definitions/D|2 x Exact",
+            ),
+        ] {
+            let outline = outline(&parse(schema_type, text, &[], Strictness::New).unwrap()).unwrap();
+            let tags = [("**.email", "PII"), ("s.A.c", "Exact"), ("$.definitions.D.x", "Exact")];
+            let tags = if schema_type == SchemaType::Avro { &tags[..1] } else { &tags };
+            let line = |row: TreeRow<'_>| {
+                let head = [row.depth.to_string(), row.name].into_iter();
+                head.chain(row.tags.into_iter().map(str::to_owned)).collect::<Vec<_>>().join(" ")
+            };
+            let lines: Vec<_> = field_tree(&outline, tags).unwrap().into_iter().map(line).collect();
+            assert_eq!(lines.join("|"), expected);
+        }
+    }
+}
