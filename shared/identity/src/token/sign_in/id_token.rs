@@ -1,4 +1,4 @@
-//! The check of an ID token (OIDC Core §3.1.3.7).
+//! The check of an ID token (OIDC Core, "ID Token Validation").
 
 use super::is_same_secret;
 use crate::Refused;
