@@ -1,6 +1,6 @@
 //! Configuration, at the top level and of a subject or context (rest-api.md §4.5).
 
-use super::parameters::DEFAULT_TO_GLOBAL;
+use super::parameters::{DEFAULT_TO_GLOBAL, STORED};
 use super::route::{About, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::{
@@ -11,6 +11,7 @@ use crate::body_types::settings::{CONFIG, CONFIG_UPDATE};
 use crate::call::{Answer, Call, json};
 use crate::dto::config::{ConfigDto, SentTexts, read};
 use registrar_access::Action;
+use registrar_registry::RegistryError;
 
 const GROUP: &str = "Configuration";
 const EXAMPLE: &str = r#"{"compatibility":"FULL"}"#;
@@ -28,7 +29,8 @@ pub(super) static GET_TOP: Route = Route::get(
     },
 )
 .details("Members that are not set have the server's defaults.")
-.query(&[&DEFAULT_TO_GLOBAL]);
+.query(&[&DEFAULT_TO_GLOBAL, &STORED])
+.errors(&[ConfigNotSet]);
 
 pub(super) static GET: Route = Route::get(
     "/config/{subject}",
@@ -42,10 +44,14 @@ pub(super) static GET: Route = Route::get(
         success: Success::json("The configuration.", Object(&CONFIG)),
     },
 )
-.query(&[&DEFAULT_TO_GLOBAL])
+.query(&[&DEFAULT_TO_GLOBAL, &STORED])
 .errors(&[ConfigNotSet]);
 
 async fn get(call: Call) -> Answer {
+    if call.query.flag(&STORED) {
+        let (config, _) = call.registry().stored_settings(call.scope().as_ref()).await?;
+        return json(&ConfigDto::Current(&config.ok_or_else(|| RegistryError::ConfigNotSet(call.subject()))?));
+    }
     let default_to_global = call.query.flag(&DEFAULT_TO_GLOBAL);
     json(&ConfigDto::Current(&call.registry().config(call.scope().as_ref(), default_to_global).await?))
 }

@@ -1,6 +1,6 @@
 //! Modes, at the top level and of a subject or context (rest-api.md §4.6).
 
-use super::parameters::{DEFAULT_TO_GLOBAL, FORCE_MODE, RECURSIVE};
+use super::parameters::{DEFAULT_TO_GLOBAL, FORCE_MODE, RECURSIVE, STORED};
 use super::route::{About, Route, Success};
 use super::rule::Rule;
 use super::timeout::UPDATE_MODE;
@@ -10,6 +10,7 @@ use crate::body_types::settings::{MODE, MODE_UPDATE};
 use crate::call::{Answer, Call, json};
 use crate::dto::mode::{ModeDto, ModeUpdateDto, read};
 use registrar_access::Action;
+use registrar_registry::RegistryError;
 
 const GROUP: &str = "Modes";
 const EXAMPLE: &str = r#"{"mode":"READWRITE"}"#;
@@ -29,7 +30,8 @@ pub(super) static GET_TOP: Route = Route::get(
     },
 )
 .details("READWRITE if no mode is set.")
-.query(&[&DEFAULT_TO_GLOBAL]);
+.query(&[&DEFAULT_TO_GLOBAL, &STORED])
+.errors(&[ModeNotSet]);
 
 pub(super) static GET: Route = Route::get(
     "/mode/{subject}",
@@ -43,10 +45,14 @@ pub(super) static GET: Route = Route::get(
         success: Success::json("The mode.", Object(&MODE)),
     },
 )
-.query(&[&DEFAULT_TO_GLOBAL])
+.query(&[&DEFAULT_TO_GLOBAL, &STORED])
 .errors(&[ModeNotSet]);
 
 async fn get(call: Call) -> Answer {
+    if call.query.flag(&STORED) {
+        let (_, mode) = call.registry().stored_settings(call.scope().as_ref()).await?;
+        return json(&ModeDto::from(Some(mode.ok_or_else(|| RegistryError::ModeNotSet(call.subject()))?)));
+    }
     let mode = call.registry().mode(call.scope().as_ref(), call.query.flag(&DEFAULT_TO_GLOBAL)).await?;
     json(&ModeDto::from(Some(mode)))
 }

@@ -70,6 +70,11 @@ pub(crate) static FORCE_REGISTER: Parameter =
 pub(crate) static FORCE_MODE: Parameter =
     flag("force", "Whether mode IMPORT is set even if there are schemas; then no schema is deleted.");
 pub(crate) static VERBOSE: Parameter = flag("verbose", "Whether the answer gives the reasons.");
+pub(crate) static STORED: Parameter = flag(
+    "stored",
+    "Whether only what is set exactly here is answered, without defaults; if nothing is, that is an error at every level. It \
+     wins over `defaultToGlobal`. Only in registrar.",
+);
 pub(crate) static DEFAULT_TO_GLOBAL: Parameter = flag(
     "defaultToGlobal",
     "Whether values that are not set here are taken from the context, the global settings or the server.",

@@ -6,6 +6,7 @@ mod contexts;
 mod effects;
 mod mode;
 mod scope_settings;
+mod stored;
 mod target;
 
 pub(crate) use target::SettingTarget;
