@@ -8,6 +8,9 @@ use crate::SchemaError;
 use crate::outline::{Declaration, Outline, SubschemaRole, TypeOutline};
 use crate::search::PathSteps;
 
+/// Most tags in all rows together, where 64 bytes of a tag count as one more. One pattern can give many tags to many fields.
+const MAX_TAGS: usize = 5_000;
+
 /// A type, a field or a symbol in the tree. A list of rows needs no recursion, however deep the schema is.
 #[derive(Clone, Debug)]
 pub struct TreeRow<'a> {
@@ -25,9 +28,9 @@ pub struct TreeRow<'a> {
 /// metadata, each after the pattern of the paths that it is for.
 ///
 /// # Errors
-/// [`SchemaError`] if the paths take too long to compare with the patterns.
+/// [`SchemaError`] if the paths take too long to compare with the patterns, or if the rows have more than 5,000 tags.
 pub fn field_tree<'a>(outline: &'a Outline, tags_by_path: &[(&str, &'a str)]) -> Result<Vec<TreeRow<'a>>, SchemaError> {
-    let mut tree = Tree { rows: Vec::new(), tags_by_path, steps: PathSteps::default() };
+    let mut tree = Tree { rows: Vec::new(), tags_by_path, steps: PathSteps::default(), tags: 0 };
     if outline.schema_type == SchemaType::Json {
         outline.types.iter().try_for_each(|root| tree.add_subschemas(root))?;
     } else {
@@ -40,6 +43,7 @@ struct Tree<'a, 'p> {
     rows: Vec<TreeRow<'a>>,
     tags_by_path: &'p [(&'p str, &'a str)],
     steps: PathSteps,
+    tags: usize,
 }
 
 impl<'a> Tree<'a, '_> {
@@ -56,6 +60,10 @@ impl<'a> Tree<'a, '_> {
             for (pattern, tag) in self.tags_by_path {
                 tags.extend(self.steps.fits(pattern, path)?.then_some(*tag));
             }
+        }
+        self.tags += tags.iter().map(|tag| 1 + tag.len() / 64).sum::<usize>();
+        if self.tags > MAX_TAGS {
+            return Err(SchemaError::new(format!("its fields have more than {MAX_TAGS} tags, too many for a tree")));
         }
         self.rows.push(TreeRow { depth, name: name.to_owned(), declaration, tags });
         Ok(())
