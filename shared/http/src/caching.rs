@@ -30,13 +30,17 @@ pub(crate) fn describe(
     } else if !is_open || request.contains_key(AUTHORIZATION) {
         add(headers, CACHE_CONTROL, PRIVATE);
     }
+    if let Some(tag) = tag(body, seed) {
+        headers.insert(ETAG, tag);
+    }
+}
+
+/// Returns the `ETag` of a body. Hex digits and quotes are always a value.
+pub(crate) fn tag(body: &[u8], seed: Option<u64>) -> Option<HeaderValue> {
     let mut tag = [b'"'; 34];
     let hash = seed.map_or_else(|| xxh3_128(body), |seed| xxh3_128_with_seed(body, seed));
     Uuid::from_u128(hash).simple().encode_lower(&mut tag[1..]);
-    // Hex digits and quotes are always a value.
-    if let Ok(tag) = HeaderValue::from_bytes(&tag) {
-        headers.insert(ETAG, tag);
-    }
+    HeaderValue::from_bytes(&tag).ok()
 }
 
 /// Whether the client has this answer already. A weak tag counts, too: proxies weaken the tags of what they compress.

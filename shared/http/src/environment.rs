@@ -2,6 +2,9 @@
 
 mod access;
 mod drafts;
+mod pages;
+
+pub use pages::is_loopback;
 
 use crate::{AllowedOrigins, HttpOptions, ResponseHeaders};
 use registrar_formats::{MAX_NESTING, ProtobufRules};
@@ -61,8 +64,9 @@ const COUNT_OR_NONE: &str = "a whole number, 0 or more";
 const COUNT: &str = "a whole number above 0";
 
 /// The variables a server reads.
-pub static VARIABLES: LazyLock<Vec<&Variable>> =
-    LazyLock::new(|| access::VARIABLES.iter().chain(drafts::VARIABLES).chain(GENERAL).collect());
+pub static VARIABLES: LazyLock<Vec<&Variable>> = LazyLock::new(|| {
+    access::VARIABLES.iter().chain(drafts::VARIABLES).chain(pages::VARIABLES).chain(GENERAL).collect()
+});
 
 /// rest-api.md appendix C, and limits of our own.
 static GENERAL: &[Variable] = &[

@@ -3,7 +3,7 @@
 use crate::Telemetry;
 use crate::audit::AuditOptions;
 use crate::page::Limits;
-use crate::{AllowedOrigins, CodecOptions, GateOptions, ResponseHeaders};
+use crate::{AllowedOrigins, CodecOptions, GateOptions, PageOptions, ResponseHeaders};
 
 /// Which routes a service offers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -49,6 +49,8 @@ pub struct HttpOptions {
     pub gzip: bool,
     /// The routes that encode, decode and infer.
     pub codecs: CodecOptions,
+    /// The pages for people.
+    pub pages: PageOptions,
     /// The `max-age` of the text of a schema id, in seconds; 0 for none.
     pub schema_max_age: u32,
     /// Headers that every answer has besides its own.
@@ -96,6 +98,7 @@ impl Default for HttpOptions {
             transport: Transport::default(),
             gzip: true,
             codecs: CodecOptions::default(),
+            pages: PageOptions::default(),
             schema_max_age: 0,
             response_headers: ResponseHeaders::default(),
             allowed_origins: AllowedOrigins::default(),

@@ -1,5 +1,7 @@
 //! One request from raw bytes to raw bytes: everything around the handler.
 
+mod for_pages;
+
 use crate::answer_limit::AnswerRoom;
 use crate::call::{Answered, Call, Shared};
 use crate::context_prefix::{self, ContextPrefix};
@@ -13,7 +15,7 @@ use crate::routes::health::Readiness;
 use crate::routes::rule::Rule;
 use crate::routes::{Params, Route, find};
 use crate::telemetry::Watch;
-use crate::{Access, HttpOptions, body, cursor, media_type, path, request_id};
+use crate::{Access, HttpOptions, Visitor, body, cursor, media_type, path, request_id};
 use bytes::{Buf, Bytes};
 use futures_util::FutureExt;
 use http::request::Parts;
@@ -32,7 +34,7 @@ use std::time::Duration;
 /// The registry as an HTTP service. Cheap to clone; answers every request, and every error as JSON.
 #[derive(Clone)]
 pub struct HttpService {
-    shared: Arc<Shared>,
+    pub(crate) shared: Arc<Shared>,
 }
 
 /// A service over `registry`.
@@ -69,6 +71,7 @@ impl HttpService {
         if gate.is_some()
             && options.access == Access::All
             && !options.replica
+            && !options.has_only_pages()
             && let Err(error) = begin.await
         {
             tracing::warn!(?error, "the first epoch of the policy was not written");
@@ -89,7 +92,7 @@ impl HttpService {
         Deadline::new(TimeLimit::Within(Duration::from_secs(self.shared.options.request_seconds)))
     }
 
-    fn watch(&self, method: &Method, headers: &HeaderMap) -> Watch<'_> {
+    pub(crate) fn watch(&self, method: &Method, headers: &HeaderMap) -> Watch<'_> {
         self.shared.options.telemetry.watch(self.shared.registry.store().runtime(), method, headers)
     }
 
@@ -103,6 +106,10 @@ impl HttpService {
         let request_id = request_id::of(&parts.headers);
         parts.headers.insert(request_id::NAME, request_id);
         self.shared.registry.admit(body.len()).await;
+        if let Some(visit) = self.visit(&parts, deadline) {
+            watch.mark_page();
+            return Box::pin(visit.answer(body)).await;
+        }
         let registry = self.shared.registry.for_request(deadline);
         let outcome = AssertUnwindSafe(self.reply(&parts, body, registry, watch)).catch_unwind().await;
         let reply = outcome.unwrap_or_else(|panic| Reply::error(&parts, Refusal::internal(&panic_text(&*panic))));
@@ -124,21 +131,34 @@ impl HttpService {
         B: BodyExt,
         B::Data: Buf,
     {
-        let Shared { options, in_flight, gate, registry, .. } = &*self.shared;
+        let Shared { options, in_flight, gate, .. } = &*self.shared;
         let (parts, body) = request.into_parts();
         let refusal =
             match gate.as_ref().filter(|_| body.size_hint().upper().is_none_or(|bytes| bytes > body::AT_ONCE as u64)) {
-                Some(gate) => Box::pin(gate.knock(&parts, &registry.store().for_request(&self.deadline()))).await.err(),
+                Some(gate) => Box::pin(self.knock(gate, &parts)).await.err(),
                 None => None,
             };
         let mut hold = in_flight.hold();
         let request = Request::from_parts(parts.clone(), body);
         match body::read(request, refusal, options, &mut hold, deadline, linger).await {
             Ok(body) => Ok(Received { request: Request::from_parts(parts, body), hold, deadline: self.deadline() }),
-            Err(failure) => {
-                let refusal = self.refuse(&parts, failure, None).finish(&parts, options);
-                Err(self.watch(&parts.method, &parts.headers).end(refusal))
-            }
+            Err(failure) => Err(self.watch(&parts.method, &parts.headers).end(self.turn_away(&parts, failure))),
+        }
+    }
+
+    async fn knock(&self, gate: &Gate, parts: &Parts) -> Result<(), Failure> {
+        let deadline = self.deadline();
+        match self.visit(parts, &deadline) {
+            Some(visit) => visit.knock(gate).await,
+            None => gate.knock(parts, &self.shared.registry.store().for_request(&deadline)).await,
+        }
+    }
+
+    /// The answer to a request that is not read, or whose answer is not sent.
+    fn turn_away(&self, parts: &Parts, failure: Failure) -> Response<Bytes> {
+        match self.visit(parts, &self.deadline()) {
+            Some(visit) => visit.refuse(failure),
+            None => self.refuse(parts, failure, None).finish(parts, &self.shared.options),
         }
     }
 
@@ -166,11 +186,15 @@ impl HttpService {
             return watch.end(answer.map(|_| kept));
         }
         let failure = Failure::TooManyRequests(options.max_bytes_in_flight);
-        watch.end(self.refuse(&parts, failure, None).finish(&parts, options))
+        watch.end(self.turn_away(&parts, failure))
     }
 
-    async fn reply(&self, parts: &Parts, body: Bytes, registry: Registry, watch: &Watch<'_>) -> Reply {
+    /// Answers a request for a route, of a client or of a page.
+    pub(crate) async fn reply(&self, parts: &Parts, body: Bytes, registry: Registry, watch: &Watch<'_>) -> Reply {
         let options = &self.shared.options;
+        if options.has_only_pages() && parts.extensions.get::<Visitor>().is_none() {
+            return self.refuse(parts, Failure::NotFound, None);
+        }
         if body.len() > options.max_body_bytes {
             return self.refuse(parts, Failure::BodyTooLarge(options.max_body_bytes), None);
         }
@@ -310,7 +334,7 @@ impl HttpService {
         self.watch(method, headers).end(refusal)
     }
 
-    fn refuse(&self, parts: &Parts, failure: Failure, route: Option<&Route>) -> Reply {
+    pub(crate) fn refuse(&self, parts: &Parts, failure: Failure, route: Option<&Route>) -> Reply {
         let unsupported = matches!(failure, Failure::UnsupportedMediaType);
         let gate = self.shared.gate.as_ref().filter(|_| matches!(failure, Failure::Unauthenticated(_)));
         let delay = gate.and_then(|gate| gate.delay(parts, self.shared.registry.store().runtime().now_millis()));

@@ -110,7 +110,7 @@ fn is_own(headers: &HeaderMap) -> bool {
 }
 
 /// An origin as browsers write it: in lower case, and without the port that its scheme has anyway.
-fn normalized(text: &str) -> Option<String> {
+pub(crate) fn normalized(text: &str) -> Option<String> {
     let text = text.to_ascii_lowercase();
     let (scheme, host) = text.split_once("://")?;
     let is_plain = |byte: u8| byte.is_ascii_graphic() && !b"/?#@*,".contains(&byte);

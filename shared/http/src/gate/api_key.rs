@@ -42,19 +42,8 @@ impl ApiKey {
     }
 
     /// Checks the secret in constant time, and then the expiry. `now` is in milliseconds.
-    pub(super) fn check(&self, stored: Option<&KeyItem>, now: u64) -> Result<(), Failure> {
-        let matches = |stored: SecretHash| bool::from(self.hash(&stored.salt).ct_eq(&stored.hash));
-        let is_current = matches(stored.map(|key| key.secret).unwrap_or_default());
-        let is_previous =
-            stored.and_then(|key| key.previous).is_some_and(|(secret, until)| matches(secret) && now < until);
-        match stored {
-            None => Err(Failure::Unauthenticated("no key has this id")),
-            Some(_) if !is_current && !is_previous => Err(Failure::Unauthenticated("the key has another secret")),
-            Some(key) if key.expires.is_some_and(|end| now >= end) => {
-                Err(Failure::Unauthenticated("the key has expired"))
-            }
-            Some(_) => Ok(()),
-        }
+    pub(super) fn check(&self, stored: Option<&KeyItem>, now: u64) -> Result<SecretHash, Failure> {
+        valid_secret(stored, now, |stored| bool::from(self.hash(&stored.salt).ct_eq(&stored.hash)))
     }
 
     fn hash(&self, salt: &[u8; 16]) -> [u8; 32] {
@@ -63,6 +52,24 @@ impl ApiKey {
         context.update(&self.secret);
         hash.copy_from_slice(context.finish().as_ref());
         hash
+    }
+}
+
+/// Returns the secret of a key that matches, if it is valid now.
+pub(super) fn valid_secret(
+    stored: Option<&KeyItem>,
+    now: u64,
+    matches: impl Fn(&SecretHash) -> bool,
+) -> Result<SecretHash, Failure> {
+    let current = Some(stored.map(|key| key.secret).unwrap_or_default()).filter(&matches);
+    let previous = stored.and_then(|key| key.previous).filter(|(secret, until)| matches(secret) && now < *until);
+    match (stored, current.or(previous.map(|(secret, _)| secret))) {
+        (None, _) => Err(Failure::Unauthenticated("no key has this id")),
+        (_, None) => Err(Failure::Unauthenticated("the key has another secret")),
+        (Some(key), _) if key.expires.is_some_and(|end| now >= end) => {
+            Err(Failure::Unauthenticated("the key has expired"))
+        }
+        (_, Some(secret)) => Ok(secret),
     }
 }
 

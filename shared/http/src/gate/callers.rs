@@ -30,7 +30,19 @@ pub(super) struct Callers {
 
 impl Proof {
     fn key_id(&self) -> Option<KeyId> {
-        if let Self::Key(key) = self { Some(key.id) } else { None }
+        match self {
+            Self::Key(key) => Some(key.id),
+            Self::ShownKey(key) => Some(key.id()),
+            Self::Principal(_) => None,
+        }
+    }
+
+    fn check_key(&self, stored: Option<&KeyItem>, now: u64) -> Result<(), Failure> {
+        match self {
+            Self::Key(key) => key.check(stored, now).map(drop),
+            Self::ShownKey(key) => key.check(stored, now),
+            Self::Principal(_) => Ok(()),
+        }
     }
 }
 
@@ -45,7 +57,7 @@ impl Callers {
             |known: &Caller| now.checked_sub(known.read_at).is_some_and(|age| age < options.cache_seconds * 1_000);
         let known = self.known.get(&proof.key_id()).filter(|known| options.cache_seconds == 0 || is_recent(known))?;
         match proof {
-            Proof::Key(key) => key.check(known.items.key.as_ref(), now).ok().map(|()| known),
+            Proof::Key(_) | Proof::ShownKey(_) => proof.check_key(known.items.key.as_ref(), now).ok().map(|()| known),
             Proof::Principal(principal) => {
                 Some(Caller { rights: Arc::new(known.policy.rights(principal.clone(), options)), ..known })
             }
@@ -61,8 +73,8 @@ impl Callers {
             self.known.remove(&id);
         }
         let principal = match proof {
-            Proof::Key(key) => {
-                key.check(items.key.as_ref(), read_at)?;
+            Proof::Key(_) | Proof::ShownKey(_) => {
+                proof.check_key(items.key.as_ref(), read_at)?;
                 items
                     .key
                     .as_ref()

@@ -1,7 +1,7 @@
 //! From the headers and the connection of a request to the one proof of who sends it.
 
 use super::api_key::{ApiKey, PREFIX};
-use super::{AccessMode, GateOptions};
+use super::{AccessMode, GateOptions, ShownKey, Visitor};
 use crate::error::Failure::{self, Unauthenticated};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -32,6 +32,8 @@ pub struct Peer {
 pub(super) enum Proof {
     /// A key, which is still to be checked against the table.
     Key(ApiKey),
+    /// A key that a session names, likewise.
+    ShownKey(ShownKey),
     /// Anything else, which is checked already.
     Principal(Principal),
 }
@@ -50,6 +52,9 @@ impl From<Refused> for Failure {
 impl GateOptions {
     /// The first source that a request uses decides.
     pub(super) async fn proof(&self, parts: &Parts, now: SystemTime) -> Result<Proof, Failure> {
+        if let Some(visitor) = parts.extensions.get() {
+            return self.of_visitor(visitor);
+        }
         let peer = parts.extensions.get::<Peer>();
         let trusted = match self.mode {
             Some(AccessMode::Iam) => AuthMethod::Iam,
@@ -73,6 +78,17 @@ impl GateOptions {
                 _ => Err(Unauthenticated("the scheme is not Basic or Bearer")),
             },
             (None, None) => self.of_connection(&parts.headers, peer).map(Proof::Principal),
+        }
+    }
+
+    /// A session counts in every mode: no gateway names the people who use the pages.
+    fn of_visitor(&self, visitor: &Visitor) -> Result<Proof, Failure> {
+        let has_gateway = matches!(self.mode, Some(AccessMode::Iam | AccessMode::Authorizer));
+        match visitor {
+            Visitor::Key(key) => Ok(Proof::ShownKey(*key)),
+            Visitor::Person(person) => person.principal(self.issuers.as_deref()).map(Proof::Principal),
+            Visitor::Anonymous if self.anonymous_read && !has_gateway => Ok(Proof::Principal(Principal::anonymous())),
+            Visitor::Anonymous => Err(Failure::NoCredentials),
         }
     }
 

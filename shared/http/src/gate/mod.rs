@@ -10,9 +10,11 @@ mod limits;
 mod options;
 mod passage;
 pub(crate) mod policy;
+mod visitor;
 
 pub(crate) use callers::{Caller, principal_of};
 pub use credentials::Peer;
 pub use options::{AccessMode, GateOptions};
 pub(crate) use passage::Gate;
 pub use passage::{DAY_MILLIS, Delay, KEY_USE};
+pub use visitor::{NamedPerson, ShownKey, Visitor};

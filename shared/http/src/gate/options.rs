@@ -88,7 +88,7 @@ impl GateOptions {
     }
 
     /// Whether nothing is judged.
-    pub(crate) fn is_open(&self) -> bool {
+    pub fn is_open(&self) -> bool {
         matches!(self.mode, None | Some(AccessMode::Anonymous))
     }
 

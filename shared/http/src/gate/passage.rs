@@ -1,9 +1,10 @@
 //! The way of one request through the gate.
 
+use super::api_key::ApiKey;
 use super::callers::Callers;
 use super::credentials::Proof;
 use super::limits::Rate;
-use super::{Caller, GateOptions};
+use super::{Caller, GateOptions, ShownKey};
 use crate::error::Failure;
 use crate::reply::Reply;
 use crate::{Access, HttpOptions, request_id};
@@ -91,6 +92,24 @@ impl Gate {
         } else {
             check.await.map_err(|refusal| self.turn_away(refusal, parts, store))
         }
+    }
+
+    /// Checks a key for a new session, also with `report-only`. `secret` may be the whole key.
+    pub(crate) async fn sign_in(
+        &self,
+        id: &str,
+        secret: &str,
+        parts: &Parts,
+        store: &Store,
+    ) -> Result<ShownKey, Failure> {
+        let check = async {
+            let key = ApiKey::parse(secret).or_else(|| ApiKey::of_basic(id, secret));
+            let key = key.ok_or(Failure::Unauthenticated("the form has no id and secret of a key"))?;
+            let stored = store.access_items(Some(key.id)).await?.key;
+            let secret = key.check(stored.as_ref(), store.runtime().now_millis())?;
+            Ok(ShownKey { id: key.id.0, salt: u128::from_be_bytes(secret.salt) })
+        };
+        check.await.map_err(|refusal| self.turn_away(refusal, parts, store))
     }
 
     async fn judge<F>(

@@ -11,6 +11,7 @@ use http::{HeaderMap, Method, Response};
 use registrar_metrics::{Label, Metric, is_recording};
 use registrar_store::Runtime;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime};
 
 /// A path may be much longer than any subject, and spans wait in memory.
@@ -23,6 +24,7 @@ pub(crate) struct Watch<'a> {
     /// `None` if nothing is recorded.
     began: Option<SystemTime>,
     route: OnceLock<&'static Route>,
+    is_page: AtomicBool,
     /// `None` unless the request is logged or traced, so that metrics allocate nothing.
     details: Option<Box<Details>>,
 }
@@ -41,7 +43,7 @@ impl Telemetry {
             Box::new(Details { method: method.clone(), span, subject: OnceLock::new(), principal: OnceLock::new() })
         });
         let began = (details.is_some() || is_recording()).then(|| runtime.clock.now());
-        Watch { telemetry: self, runtime, began, route: OnceLock::new(), details }
+        Watch { telemetry: self, runtime, began, route: OnceLock::new(), is_page: AtomicBool::new(false), details }
     }
 }
 
@@ -56,6 +58,10 @@ impl Watch<'_> {
         {
             details.subject.get_or_init(|| subject[..subject.floor_char_boundary(SUBJECT_BYTES)].to_owned());
         }
+    }
+
+    pub(crate) fn mark_page(&self) {
+        self.is_page.store(true, Ordering::Relaxed);
     }
 
     pub(crate) fn called_by(&self, caller: Option<&Caller>) {
@@ -78,7 +84,8 @@ impl Watch<'_> {
     }
 
     fn operation(&self) -> &'static str {
-        self.route.get().map_or("none", |route| route.about.id)
+        let without_route = || if self.is_page.load(Ordering::Relaxed) { "page" } else { "none" };
+        self.route.get().map_or_else(without_route, |route| route.about.id)
     }
 
     fn report(&self, details: &Details, answer: &Response<Bytes>, began: SystemTime, took: Duration) {

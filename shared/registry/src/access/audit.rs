@@ -46,14 +46,18 @@ impl Registry {
 
     /// Without a subject, a caller is refused only if no event can be readable.
     fn demand_audit(&self, range: &EventRange) -> Result<(), RegistryError> {
-        let may_read_some = self.permissions().is_none_or(|permissions| {
+        match &range.subject {
+            None if self.may_read_some_events() => Ok(()),
+            scope => self.demand(Action::ReadAudit, scope.as_ref().map_or(Resource::Registry, Resource::of_scope)),
+        }
+    }
+
+    /// Whether any event can be readable for the caller.
+    pub fn may_read_some_events(&self) -> bool {
+        self.permissions().is_none_or(|permissions| {
             let (own, grants) = (&permissions.rights.own, &permissions.rights.principal.grants);
             (own.is_some() && self.principal().is_some())
                 || grants.iter().any(|grant| grant.role >= Action::ReadAudit.role())
-        });
-        match &range.subject {
-            None if may_read_some => Ok(()),
-            scope => self.demand(Action::ReadAudit, scope.as_ref().map_or(Resource::Registry, Resource::of_scope)),
-        }
+        })
     }
 }
