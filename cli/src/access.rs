@@ -12,6 +12,9 @@ pub(crate) fn check_settings(gate: &GateOptions) -> Result<(), &'static str> {
     if gate.issuers.as_ref().is_some_and(|issuers| !issuers.secret_arns().is_empty()) {
         return Err("secretArn in REGISTRAR_ISSUERS is for functions; serve reads a secretFile");
     }
+    if gate.issuers.as_ref().is_some_and(|issuers| !issuers.sign_in_secret_arns().is_empty()) {
+        return Err("clientSecretArn in REGISTRAR_ISSUERS is for functions; serve reads a clientSecretFile");
+    }
     Ok(())
 }
 

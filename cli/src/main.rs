@@ -24,6 +24,7 @@ mod probe;
 mod review;
 mod serve;
 mod shutdown;
+mod signing_key;
 mod sources;
 mod stats;
 mod stream;

@@ -4,11 +4,12 @@ use crate::arguments::{DataPlace, ServeArguments};
 use crate::connection::Acceptor;
 use crate::long_work::{LongWork, ThreadScheduler};
 use crate::shutdown::Signals;
+use crate::signing_key::GeneratedKey;
 use crate::telemetry::Background;
 use crate::tls::Tls;
 use crate::{access, audit};
 use hyper_util::server::graceful::GracefulShutdown;
-use registrar_http::{parse_key_file, service};
+use registrar_http::{PageOptions, ServedPages, parse_key_file, service};
 use registrar_identity::read_secret_file;
 use registrar_registry::Registry;
 use registrar_store::Keyring;
@@ -49,6 +50,7 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
         () = signals.wait() => return Ok(()),
     };
     settings.http.gate.mode = Some(access::mode(&settings.http.gate, &opened.store, address).await?);
+    settings.http.pages.served = pages(&settings.http.pages, &place, opened.is_read_only, tls.is_some());
     let may_write = !opened.is_read_only && !settings.http.replica;
     if may_write {
         tokio::spawn(audit::keep_expiring(opened.store.clone()));
@@ -82,6 +84,11 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
     accept(listener, acceptor, tls, signals).await;
     background.finish().await;
     Ok(())
+}
+
+fn pages(options: &PageOptions, place: &DataPlace, is_read_only: bool, has_tls: bool) -> Option<ServedPages> {
+    let signing_key = Arc::new(GeneratedKey::of(options.key_file.clone(), place, is_read_only));
+    (!options.are_off).then_some(ServedPages { pages: registrar_pages::PAGES, signing_key, are_alone: false, has_tls })
 }
 
 pub(crate) fn read_keys(file: &Path) -> Result<Keyring, String> {

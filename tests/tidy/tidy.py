@@ -38,10 +38,12 @@ MAY_USE = {
     "registrar-codecs": {"registrar-formats", "registrar-model"},
     "registrar-http-codecs": {"registrar-codecs", "registrar-http", "registrar-registry"},
     "registrar-codec": {"registrar-lambda", "registrar-http", "registrar-http-codecs"},
+    "registrar-pages": {"registrar-access", "registrar-codecs", "registrar-formats", "registrar-http", "registrar-identity", "registrar-model"},
+    "registrar-ui": {"registrar-lambda", "registrar-pages"},
     "registrar-read": {"registrar-lambda", "registrar-http", "registrar-registry", "registrar-store"},
     "registrar-write": {"registrar-lambda", "registrar-http", "registrar-registry", "registrar-store"},
     "registrar-identity": {"registrar-access"},
-    "registrar": {"registrar-codecs", "registrar-http-codecs", "registrar-access", "registrar-codecs", "registrar-formats", "registrar-identity",
+    "registrar": {"registrar-codecs", "registrar-http-codecs", "registrar-access", "registrar-pages", "registrar-formats", "registrar-identity",
                   "registrar-dynamodb", "registrar-embedded", "registrar-http", "registrar-registry", "registrar-store", "registrar-model"},
 }
 MAY_USE["registrar-metrics"] = set()
@@ -57,7 +59,7 @@ MAY_USE_OTHERS = {
 # Crates that must not be part of the functions, tests left aside.
 NOT_IN_FUNCTIONS = {"registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-config", "clap", "aws-lc-sys"}
 CODECS = {"registrar-codecs", "apache-avro", "prost-reflect", "jsonschema"}
-CODECS_OF_FUNCTIONS = {"registrar-read": set(), "registrar-write": set(), "registrar-codec": CODECS}
+CODECS_OF_FUNCTIONS = {"registrar-read": set(), "registrar-write": set(), "registrar-codec": CODECS, "registrar-ui": CODECS}
 # Features of serde_json are global to a build, and this one would change numbers. Cedar brings `preserve_order`.
 NO_SERDE_JSON_FEATURES = {"arbitrary_precision"}
 
@@ -108,6 +110,8 @@ def check_rust(name, text):
     if is_test(name):
         return
     for number, code in before_tests(text):
+        if "PreEscaped" in code:
+            problem("%s:%d" % (name, number), "writes HTML that is not escaped")
         if PANICS.search(code):
             problem("%s:%d" % (name, number), "can panic, or is unsafe: %s" % code.strip())
 

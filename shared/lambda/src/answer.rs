@@ -3,7 +3,7 @@
 use crate::event::EventSource;
 use bytes::Bytes;
 use http::Response;
-use http::header::CONTENT_ENCODING;
+use http::header::{CONTENT_ENCODING, SET_COOKIE};
 use http::response::Parts;
 use lambda_http::Body;
 use lambda_http::aws_lambda_events::alb::AlbTargetGroupResponse;
@@ -24,7 +24,7 @@ pub enum Answer {
 
 /// Writes the answer. A compressed body is base64; JSON stays text, which needs no setting in any source.
 pub(crate) fn write(source: EventSource, response: Response<Bytes>) -> Answer {
-    let (Parts { status, headers, .. }, bytes) = response.into_parts();
+    let (Parts { status, mut headers, .. }, bytes) = response.into_parts();
     let status_code = i64::from(status.as_u16());
     let body = body(bytes, headers.contains_key(CONTENT_ENCODING));
     let is_base64_encoded = matches!(body, Body::Binary(_));
@@ -32,6 +32,10 @@ pub(crate) fn write(source: EventSource, response: Response<Bytes>) -> Answer {
         EventSource::FunctionUrl => {
             let mut answer = ApiGatewayV2httpResponse::default();
             answer.status_code = status_code;
+            // This format has one value for each header, and the cookies apart.
+            let cookies = headers.get_all(SET_COOKIE).iter().filter_map(|cookie| cookie.to_str().ok());
+            answer.cookies = cookies.map(str::to_owned).collect();
+            headers.remove(SET_COOKIE);
             answer.headers = headers;
             answer.body = Some(body);
             answer.is_base64_encoded = is_base64_encoded;

@@ -4,6 +4,7 @@
 //! would fail the whole event. Three members are read beside the types, which do not keep them as sent ([`Beside`]).
 
 use crate::credential_headers;
+use http::header::COOKIE;
 use http::{HeaderMap, HeaderName, HeaderValue, Method};
 use lambda_http::aws_lambda_events::alb::AlbTargetGroupRequest;
 use lambda_http::aws_lambda_events::apigw::{ApiGatewayProxyRequest, ApiGatewayV2httpRequest};
@@ -127,8 +128,11 @@ impl Event {
     }
 
     /// A function URL shares this format with an HTTP API, but has a domain of its own (lambda-events.md §3).
-    fn format_2(event: ApiGatewayV2httpRequest, version: Option<&str>) -> Self {
+    fn format_2(mut event: ApiGatewayV2httpRequest, version: Option<&str>) -> Self {
         let domain = event.request_context.domain_name.unwrap_or_default();
+        // This format has the cookies apart from the headers.
+        let cookies = event.cookies.iter().flatten().filter_map(|cookie| HeaderValue::try_from(cookie).ok());
+        event.headers.extend(cookies.map(|cookie| (COOKIE, cookie)));
         let is_function_url = domain.contains(".lambda-url.") || domain == "localhost";
         Self {
             source: if version == Some("2.0") && is_function_url {

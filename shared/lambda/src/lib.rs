@@ -25,12 +25,13 @@ mod request;
 mod run;
 mod secrets;
 mod settings;
+mod signing_key;
 mod time;
 
 pub use answer::Answer;
 pub use event::Error;
 pub use fronts::Front;
-pub use run::{InitError, run};
+pub use run::{InitError, run, run_pages};
 
 use event::{Event, EventSource};
 use http::StatusCode;
@@ -96,16 +97,18 @@ async fn handle_in_time(
         tracing::warn!(%front, is_mixed, "{OTHER_FRONT}");
         return Ok(answer::write(source, refuse(StatusCode::FORBIDDEN, OTHER_FRONT)));
     }
-    if let Some(secrets) = secrets {
-        secrets.read_for(&headers).await;
-    }
     let peer = peer::of(&event, config);
     let target = request::target(&event, config)?;
+    let mount = request::mount(&event, &target);
+    if let Some(secrets) = secrets {
+        secrets.read_for(&target, &headers).await;
+    }
     let bytes = if source == EventSource::Alb { config.max_alb_answer_bytes } else { config.max_answer_bytes };
     let response = match request::build(event, target) {
         Ok(mut request) => {
             request.extensions_mut().insert(AnswerLimit(bytes));
             request.extensions_mut().insert(peer);
+            request.extensions_mut().insert(mount);
             service.answer_in_time(request, limit).await
         }
         Err(refused) => refuse(refused.status(), refused.message()),

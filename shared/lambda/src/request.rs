@@ -11,7 +11,7 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use http::{Request, StatusCode, Uri};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use registrar_http::{ROUTES, strip_base};
+use registrar_http::{Mount, PAGES_PATH, ROUTES, strip_base};
 
 /// The characters to escape in a decoded name or value.
 const DECODED: &AsciiSet = &NON_ALPHANUMERIC
@@ -71,6 +71,18 @@ pub(crate) fn target(event: &Event, config: &EventConfig) -> Result<String, Erro
     Ok(if query.is_empty() { path } else { format!("{path}?{query}") })
 }
 
+/// Returns what is in front of a [`target`] in the address that the client has asked for. A REST API takes its stage off the
+/// path, and has the whole path only in its context.
+pub(crate) fn mount(event: &Event, target: &str) -> Mount {
+    let path = target.split('?').next().unwrap_or_default().trim_end_matches('/');
+    let whole = event.context["path"].as_str().filter(|_| event.source == EventSource::Rest).or(event.path.as_deref());
+    let prefix = whole.and_then(|whole| whole.trim_end_matches('/').strip_suffix(path)).unwrap_or_default();
+    // Links begin with it, and one that begins with two slashes leads to another host.
+    let is_plain = |segment: &str| !segment.is_empty() && escape(segment, DECODED) == segment;
+    let is_plain = prefix.strip_prefix('/').is_some_and(|segments| segments.split('/').all(is_plain));
+    Mount { prefix: if is_plain { prefix } else { "" }.to_owned(), has_api: event.source != EventSource::FunctionUrl }
+}
+
 /// Makes the request for a [`target`].
 pub(crate) fn build(event: Event, target: String) -> Result<Request<Bytes>, Refused> {
     let mut request = Request::new(body(event.body, event.is_base64)?);
@@ -99,7 +111,9 @@ fn without_stage<'a>(path: &'a str, stage: Option<&str>) -> &'a str {
 }
 
 fn is_root(name: &str) -> bool {
-    name == "contexts" || ROUTES.iter().any(|route| route.pattern.split('/').nth(1) == Some(name))
+    name == "contexts"
+        || PAGES_PATH.strip_prefix('/') == Some(name)
+        || ROUTES.iter().any(|route| route.pattern.split('/').nth(1) == Some(name))
 }
 
 /// A REST API decodes the query, so it is encoded again; other sources send it as the client did.
@@ -131,6 +145,7 @@ fn body(body: Option<String>, base64: bool) -> Result<Bytes, Refused> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
 
     #[test]
     fn stages_are_stripped_where_they_are_in_the_path() {
@@ -146,6 +161,24 @@ mod tests {
             ("/subjects", None, "/subjects"),
         ] {
             assert_eq!(without_stage(path, stage), expected, "{path} in {stage:?}");
+        }
+    }
+
+    #[test]
+    fn links_begin_with_what_the_front_has_taken_off() {
+        let config = EventConfig { base_path: "/base".to_owned(), ..EventConfig::default() };
+        for (path, context, expected) in [
+            ("/ui/subjects", json!({"stage": "v1", "path": "/v1/ui/subjects"}), "/v1"),
+            ("/ui/", json!({"stage": "ui", "path": "/ui/ui/"}), "/ui"),
+            ("/ui", json!({"stage": "v1", "path": "/ui"}), ""),
+            ("/base/ui", json!({"stage": "v1", "path": "/base/ui"}), "/base"),
+            ("/base/v1/ui", json!({"stage": "v2", "path": "/base/v1/ui"}), "/base"),
+            ("/base/ui/api", json!({"elb": {}}), "/base"),
+            ("/ui", json!({"stage": "v1", "path": "//a.example/ui"}), ""),
+            ("/ui", json!({"stage": "v1", "path": "/\\a.example/ui"}), ""),
+        ] {
+            let event = Event::read(json!({"httpMethod": "GET", "path": path, "requestContext": context})).unwrap();
+            assert_eq!(mount(&event, &target(&event, &config).unwrap()).prefix, expected, "{context}");
         }
     }
 

@@ -8,12 +8,13 @@ use crate::function::Function;
 use crate::kek_keys::{self, KekKeys};
 use crate::keys::DataKeys;
 use crate::secrets::{self, Secrets};
+use crate::signing_key::{self, SecretKey};
 use crate::{Front, keys, kms, settings, time};
 use aws_credential_types::provider::SharedCredentialsProvider;
 use aws_smithy_runtime_api::client::http::http_client_fn;
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
 use registrar_dynamodb::{Authorities, Connection, DynamoDb, is_bad_certificate};
-use registrar_http::{Access, CodecOptions, service, start_log};
+use registrar_http::{Access, CodecOptions, Pages, ServedPages, service, start_log};
 use registrar_identity::Issuers;
 use registrar_registry::Registry;
 use registrar_store::table::counted;
@@ -51,11 +52,26 @@ impl std::error::Error for InitError {}
 /// sources would cost start-up time. `AWS_CA_BUNDLE` holds for every service of AWS. `docs/DEPLOY-ACCESS.md` has the settings of
 /// the fronts.
 pub async fn run(access: Access, codecs: CodecOptions) -> Result<(), lambda_runtime::Error> {
+    run_with(access, codecs, None).await
+}
+
+/// Runs the function of the pages, which answers no route of the API. Its settings are those of [`run`], and
+/// `REGISTRAR_UI_KEY_ARN`, the secret that signs sessions.
+pub async fn run_pages(pages: &'static dyn Pages) -> Result<(), lambda_runtime::Error> {
+    run_with(Access::All, CodecOptions::default(), Some(pages)).await
+}
+
+async fn run_with(
+    access: Access,
+    codecs: CodecOptions,
+    pages: Option<&'static dyn Pages>,
+) -> Result<(), lambda_runtime::Error> {
     // Below this level the runtime logs whole events, and the SDK signed requests, each with their credentials.
     let no_secrets = Targets::new().with_default(LevelFilter::INFO).with_target("registrar", LevelFilter::TRACE);
     // Lambda adds the time.
     start_log(tracing_subscriber::fmt::layer().json().without_time().with_span_list(false).and_then(no_secrets));
-    let function = &init(access, codecs, |name| std::env::var(name).ok().filter(|value| !value.is_empty())).await?;
+    let function =
+        &init(access, codecs, pages, |name| std::env::var(name).ok().filter(|value| !value.is_empty())).await?;
     let answer = move |event: LambdaEvent<Value>| async move {
         let limit = time::limit(SystemTime::now(), event.context.deadline());
         let answer = function.invoke(event.payload, limit).await;
@@ -68,12 +84,14 @@ pub async fn run(access: Access, codecs: CodecOptions) -> Result<(), lambda_runt
 async fn init(
     access: Access,
     codecs: CodecOptions,
+    pages: Option<&'static dyn Pages>,
     lookup: impl Fn(&str) -> Option<String>,
 ) -> Result<Function, InitError> {
     let end = Instant::now() + INIT_TIMEOUT;
     let (mut settings, config) = settings::read(access, &lookup).map_err(InitError)?;
     settings.http.codecs = codecs;
-    let secrets = secrets_of(settings.http.gate.issuers.clone(), &lookup)?;
+    settings.http.pages.served = pages.map(|pages| served(pages, &lookup)).transpose()?;
+    let secrets = secrets_of(settings.http.gate.issuers.clone(), pages.is_some(), &lookup)?;
     let audit_log = || AuditLog::new(&lookup, settings.http.audit.copy_delay_seconds).map_err(InitError);
     let audit_log = config.fronts.contains(&Front::AuditSchedule).then(audit_log).transpose()?;
     let connection = connection(&lookup)?;
@@ -93,12 +111,21 @@ async fn init(
     Ok(Function { service, config, store, secrets, audit_log, epilogue })
 }
 
+fn served(pages: &'static dyn Pages, lookup: &impl Fn(&str) -> Option<String>) -> Result<ServedPages, InitError> {
+    let client = AwsClient::new(secrets::SERVICE, lookup).map_err(InitError)?;
+    let signing_key = Arc::new(SecretKey::new(client, needed(lookup, signing_key::VARIABLE)?));
+    Ok(ServedPages { pages, signing_key, are_alone: true, has_tls: true })
+}
+
 fn secrets_of(
     issuers: Option<Arc<Issuers>>,
+    are_for_pages: bool,
     lookup: &impl Fn(&str) -> Option<String>,
 ) -> Result<Option<Secrets>, InitError> {
-    let Some(issuers) = issuers.filter(|issuers| !issuers.secret_arns().is_empty()) else { return Ok(None) };
-    Ok(Some(Secrets::new(AwsClient::new(secrets::SERVICE, lookup).map_err(InitError)?, issuers)))
+    let Some(issuers) = issuers.filter(|issuers| !secrets::arns(issuers, are_for_pages).is_empty()) else {
+        return Ok(None);
+    };
+    Ok(Some(Secrets::new(AwsClient::new(secrets::SERVICE, lookup).map_err(InitError)?, issuers, are_for_pages)))
 }
 
 /// Reads the keys for sensitive metadata. A function that cannot read its keys must not start, because it would store

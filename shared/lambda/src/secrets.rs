@@ -25,17 +25,21 @@ const TIMEOUT: Duration = Duration::from_secs(3);
 pub(crate) struct Secrets {
     client: AwsClient,
     issuers: Arc<Issuers>,
+    /// Whether they are those by which people sign in, and not those of tokens.
+    are_for_pages: bool,
     next_read: Mutex<SystemTime>,
 }
 
 impl Secrets {
-    pub(crate) fn new(client: AwsClient, issuers: Arc<Issuers>) -> Self {
-        Self { client, issuers, next_read: Mutex::new(SystemTime::UNIX_EPOCH) }
+    pub(crate) fn new(client: AwsClient, issuers: Arc<Issuers>, are_for_pages: bool) -> Self {
+        Self { client, issuers, are_for_pages, next_read: Mutex::new(SystemTime::UNIX_EPOCH) }
     }
 
-    /// Reads the secrets if they are due and the request may have a JWT. Keys and Basic have no dot.
-    pub(crate) async fn read_for(&self, headers: &HeaderMap) {
-        if headers.get(AUTHORIZATION).is_some_and(|value| value.as_bytes().contains(&b'.')) {
+    /// Reads the secrets if they are due and the request may have a JWT or end a sign-in. Keys and Basic have no dot.
+    pub(crate) async fn read_for(&self, target: &str, headers: &HeaderMap) {
+        let has_jwt = || headers.get(AUTHORIZATION).is_some_and(|value| value.as_bytes().contains(&b'.'));
+        let needs_them = if self.are_for_pages { target.starts_with("/ui/callback") } else { has_jwt() };
+        if needs_them {
             self.read_if_due(self.client.runtime.clock.now()).await;
         }
     }
@@ -46,21 +50,27 @@ impl Secrets {
             return;
         }
         *next_read = now + MAX_AGE;
-        for arn in self.issuers.secret_arns() {
-            if let Err(why) = self.read(&arn).await {
+        for arn in arns(&self.issuers, self.are_for_pages) {
+            if let Err(why) = value(&self.client, &arn).await.and_then(|secret| self.issuers.set_secret(&arn, &secret))
+            {
                 tracing::error!(%arn, %why, "the secret of an issuer could not be read");
                 *next_read = now + PAUSE;
             }
         }
     }
+}
 
-    async fn read(&self, arn: &str) -> Result<(), String> {
-        let answer = timeout(TIMEOUT, self.client.call("GetSecretValue", &json!({ "SecretId": arn }))).await;
-        let answer = answer.map_err(|_| "no answer in time")?.map_err(|error| error.to_string())?;
-        let binary = || STANDARD.decode(answer["SecretBinary"].as_str()?).ok();
-        let secret = answer["SecretString"].as_str().map(Vec::from).or_else(binary);
-        self.issuers.set_secret(arn, &secret.ok_or("the answer holds no secret")?)
-    }
+/// The secrets that a function needs. The functions of the API have no right to read those of clients.
+pub(crate) fn arns(issuers: &Issuers, are_for_pages: bool) -> Vec<String> {
+    if are_for_pages { issuers.sign_in_secret_arns() } else { issuers.secret_arns() }
+}
+
+/// Reads the current value of a secret, in one attempt.
+pub(crate) async fn value(client: &AwsClient, arn: &str) -> Result<Vec<u8>, String> {
+    let answer = timeout(TIMEOUT, client.call("GetSecretValue", &json!({ "SecretId": arn }))).await;
+    let answer = answer.map_err(|_| "no answer in time")?.map_err(|error| error.to_string())?;
+    let binary = || STANDARD.decode(answer["SecretBinary"].as_str()?).ok();
+    Ok(answer["SecretString"].as_str().map(Vec::from).or_else(binary).ok_or("the answer holds no secret")?)
 }
 
 #[cfg(test)]
@@ -79,7 +89,7 @@ mod tests {
         ];
         let (endpoint, asked) = double(answers);
         let issuers = Issuers::parse(r#"[{"name": "a", "issuer": "a", "audience": "a", "secretArn": "arn:a"}]"#);
-        let secrets = Secrets::new(client(SERVICE, &endpoint), Arc::new(issuers.unwrap()));
+        let secrets = Secrets::new(client(SERVICE, &endpoint), Arc::new(issuers.unwrap()), false);
         let at = |seconds| SystemTime::UNIX_EPOCH + Duration::from_secs(seconds);
         // The third answer has only 24 bytes.
         for (now, next_read) in [(0, 10), (9, 10), (10, 310), (309, 310), (310, 320), (320, 620)] {

@@ -1,0 +1,87 @@
+//! The key that signs the sessions of the pages (`docs/UI.md`, "The signing key").
+
+use crate::arguments::DataPlace;
+use futures_util::future::BoxFuture;
+use registrar_http::SigningKey;
+use registrar_identity::read_secret_file;
+use registrar_model::Sha256Hash;
+use ring::rand::{SecureRandom, SystemRandom};
+use std::fs::{self, OpenOptions};
+use std::io::{self, ErrorKind, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock};
+use std::{fmt, future};
+
+const FILE: &str = "ui-signing-key";
+const MIN_BYTES: usize = 32;
+
+type Read = Result<Arc<[u8]>, String>;
+
+/// A key that is generated when the first page needs it.
+pub(crate) enum GeneratedKey {
+    /// The file is read for each page, so deleting or replacing it counts at once.
+    File(PathBuf),
+    /// It ends with the process.
+    Memory { key: OnceLock<Read>, is_table_shared: bool },
+}
+
+impl GeneratedKey {
+    /// The file that the settings name, else one in a folder that can be written.
+    pub(crate) fn of(file: Option<PathBuf>, place: &DataPlace, is_read_only: bool) -> Self {
+        match (file, place) {
+            (Some(file), _) => Self::File(file),
+            (None, DataPlace::Folder(folder)) if !is_read_only => Self::File(folder.join(FILE)),
+            (None, _) => {
+                Self::Memory { key: OnceLock::new(), is_table_shared: matches!(place, DataPlace::Table { .. }) }
+            }
+        }
+    }
+}
+
+impl SigningKey for GeneratedKey {
+    fn read(&self) -> BoxFuture<'_, Read> {
+        Box::pin(future::ready(match self {
+            Self::File(file) => of_file(file),
+            Self::Memory { key, is_table_shared } => key.get_or_init(|| in_memory(*is_table_shared)).clone(),
+        }))
+    }
+}
+
+impl fmt::Debug for GeneratedKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("GeneratedKey")
+    }
+}
+
+fn generated() -> io::Result<String> {
+    let mut bytes = [0; 32];
+    SystemRandom::new().fill(&mut bytes).map_err(|_| io::Error::other("the system gives no random bytes"))?;
+    Ok(Sha256Hash(bytes).to_string())
+}
+
+fn in_memory(is_table_shared: bool) -> Read {
+    if is_table_shared {
+        tracing::warn!("sessions of the pages hold only for this process; give all servers one REGISTRAR_UI_KEY_FILE");
+    }
+    generated().map(|key| key.as_bytes().into()).map_err(|error| error.to_string())
+}
+
+fn of_file(file: &Path) -> Read {
+    if !file.exists() {
+        create(file).map_err(|error| format!("cannot create {}: {error}", file.display()))?;
+    }
+    let key = read_secret_file(file)?;
+    let key = Some(key.trim_ascii()).filter(|key| key.len() >= MIN_BYTES);
+    key.map(Arc::from).ok_or_else(|| format!("{} has fewer than {MIN_BYTES} bytes; delete it", file.display()))
+}
+
+/// The file appears whole or not at all. Of two requests or servers that create it, the first counts.
+fn create(file: &Path) -> io::Result<()> {
+    let draft = file.with_extension(format!("{:016x}", fastrand::u64(..)));
+    let mut written = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&draft)?;
+    let whole = generated().and_then(|key| writeln!(written, "{key}")).and_then(|()| written.sync_all());
+    let linked = whole.and_then(|()| fs::hard_link(&draft, file));
+    fs::remove_file(&draft)?;
+    linked.or_else(|error| if error.kind() == ErrorKind::AlreadyExists { Ok(()) } else { Err(error) })
+}

@@ -1,0 +1,6 @@
+//! The function of `/ui`: the pages for people, and no route of the API.
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> Result<(), lambda_runtime::Error> {
+    registrar_lambda::run_pages(registrar_pages::PAGES).await
+}

@@ -1,0 +1,114 @@
+// Search as you type, keys, buttons that copy, and dropping a file. Every page works without this script.
+"use strict";
+
+const TYPING_PAUSE_MS = 150;
+const LANGUAGES = { ".avsc": "AVRO", ".proto": "PROTOBUF", ".schema.json": "JSON" };
+
+function reveal(root) {
+  for (const element of root.querySelectorAll("[data-scripted]")) element.hidden = false;
+}
+
+// The server renders the results, as it does without a script. Only the newest answer is shown.
+function searchWhileTyping(form) {
+  const announcement = document.getElementById("announcement");
+  let timer, running;
+  async function search() {
+    running?.abort();
+    running = new AbortController();
+    const address = `${form.action}?${new URLSearchParams(new FormData(form)).toString().replaceAll("+", "%20")}`;
+    try {
+      const text = await (await fetch(address, { signal: running.signal })).text();
+      const fetched = new DOMParser().parseFromString(text, "text/html");
+      const results = fetched.getElementById("results");
+      // The session has ended, or the registry has failed. The whole page says which.
+      if (!results) return location.assign(address);
+      document.getElementById("results").replaceWith(results);
+      // Its links have the context.
+      const header = document.querySelector("header");
+      if (!header.contains(document.activeElement)) header.replaceWith(fetched.querySelector("header"));
+      reveal(results);
+      history.replaceState(null, "", address);
+      const rows = results.querySelectorAll("tbody tr").length;
+      announcement.textContent = rows ? "The list of subjects is updated." : "Nothing was found.";
+    } catch (error) {
+      if (error.name !== "AbortError") location.assign(address);
+    }
+  }
+  form.addEventListener("input", () => {
+    clearTimeout(timer);
+    timer = setTimeout(search, TYPING_PAUSE_MS);
+  });
+  form.addEventListener("submit", () => {
+    clearTimeout(timer);
+    running?.abort();
+  });
+}
+
+// The text of the file goes into the text area, where it can be changed.
+function takeFiles(form) {
+  const { file: chooser, schema, language } = form.elements;
+  async function take(file) {
+    schema.value = await file.text();
+    const known = Object.keys(LANGUAGES).find((end) => file.name.endsWith(end));
+    if (known) language.value = LANGUAGES[known];
+    chooser.value = "";
+  }
+  chooser.addEventListener("change", () => chooser.files[0] && take(chooser.files[0]));
+  form.addEventListener("dragover", (event) => event.dataTransfer.types.includes("Files") && event.preventDefault());
+  form.addEventListener("drop", (event) => {
+    if (!event.dataTransfer.files[0]) return;
+    event.preventDefault();
+    take(event.dataTransfer.files[0]);
+  });
+}
+
+async function copy(button) {
+  const code = button.parentElement.querySelector("code");
+  try {
+    await navigator.clipboard.writeText(code.textContent);
+    button.textContent = "Copied";
+  } catch {
+    // There is no clipboard without HTTPS.
+    getSelection().selectAllChildren(code);
+    button.textContent = "Selected";
+  }
+  button.addEventListener("blur", () => (button.textContent = "Copy"), { once: true });
+}
+
+function move(step) {
+  const rows = [...document.querySelectorAll("main :is(tbody tr, .timeline > li, .tree > li):has(a)")];
+  const at = rows.findIndex((row) => row.contains(document.activeElement));
+  rows[at < 0 ? 0 : at + step]?.querySelector("a").focus();
+}
+
+function goToSearch() {
+  const field = document.getElementById("q");
+  if (!field) return location.assign(`${document.querySelector(".brand").href}#q`);
+  field.focus();
+  field.select();
+}
+
+// Single keys can be switched off: they disturb people who dictate (WCAG 2.1.4).
+function useKeys(toggle) {
+  document.addEventListener("keydown", (event) => {
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.key === "ArrowDown" && event.target.type === "search") move(1);
+    else if (!toggle.checked || event.target.matches("textarea, select, input:not([type=checkbox])")) return;
+    else if (event.key === "j" || event.key === "k") move(event.key === "j" ? 1 : -1);
+    else if (event.key !== "/") return;
+    else goToSearch();
+    event.preventDefault();
+  });
+  try {
+    toggle.checked = localStorage.getItem("registrar-keys") !== "off";
+    toggle.addEventListener("change", () => localStorage.setItem("registrar-keys", toggle.checked ? "on" : "off"));
+  } catch {
+    // Without storage, the choice holds for this page.
+  }
+}
+
+reveal(document);
+document.querySelectorAll("form[data-live]").forEach(searchWhileTyping);
+document.querySelectorAll("form[data-drop]").forEach(takeFiles);
+document.addEventListener("click", (event) => event.target.matches("button.copy") && copy(event.target));
+useKeys(document.getElementById("shortcuts"));

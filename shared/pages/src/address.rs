@@ -1,0 +1,90 @@
+//! The addresses of the pages.
+//!
+//! Names are in the query, never in the path: a browser would resolve a subject `..` there, however it is escaped.
+
+use maud::Render;
+use registrar_model::{ContextName, Subject};
+use std::fmt;
+use strum::{EnumString, IntoStaticStr};
+
+/// The last segment of an address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub(crate) enum PageName {
+    Subjects,
+    Subject,
+    Version,
+    Versions,
+    Difference,
+    Check,
+    Register,
+    Draft,
+    State,
+    Delete,
+    Restore,
+    Settings,
+    Mode,
+    Contexts,
+    Lookup,
+    Decode,
+    Statistics,
+    Audit,
+    Api,
+    SignIn,
+    SignOut,
+    Authorize,
+    Callback,
+}
+
+/// A path with a query, of a page or a route.
+#[derive(Clone, Debug)]
+pub(crate) struct Address {
+    path: String,
+    query: Vec<(String, String)>,
+}
+
+impl Address {
+    /// `path` is escaped already.
+    pub(crate) fn new(path: impl Into<String>) -> Self {
+        Self { path: path.into(), query: Vec::new() }
+    }
+
+    /// Sets a parameter. An empty value removes it.
+    pub(crate) fn with(mut self, name: &str, value: impl fmt::Display) -> Self {
+        let value = value.to_string();
+        self.query.retain(|(other, _)| other != name);
+        self.query.extend((!value.is_empty()).then(|| (name.to_owned(), value)));
+        self
+    }
+
+    pub(crate) fn with_some(self, name: &str, value: Option<impl fmt::Display>) -> Self {
+        self.with(name, value.map(|value| value.to_string()).unwrap_or_default())
+    }
+
+    pub(crate) fn flag(self, name: &str, is_set: bool) -> Self {
+        self.with_some(name, is_set.then_some(true))
+    }
+
+    /// Names a context, unless it is the default one.
+    pub(crate) fn within(self, context: &ContextName) -> Self {
+        self.with_some("context", (!context.is_default()).then(|| context.as_str()))
+    }
+
+    pub(crate) fn of_version(self, subject: &Subject, version: u32) -> Self {
+        self.with("subject", subject).with("version", version)
+    }
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(&self.query).finish();
+        // A REST API does not read `+` as a space.
+        write!(f, "{}{}{}", self.path, if query.is_empty() { "" } else { "?" }, query.replace('+', "%20"))
+    }
+}
+
+impl Render for Address {
+    fn render_to(&self, buffer: &mut String) {
+        self.to_string().render_to(buffer);
+    }
+}

@@ -1,0 +1,105 @@
+//! A schema with all that it refers to, fetched version by version as clients do.
+
+use super::answers::{Content, StoredVersion};
+use super::{Api, route};
+use crate::error::PageError;
+use registrar_codecs::Codec;
+use registrar_formats::{NamedText, Schema, Strictness, extent};
+use registrar_model::{ContextName, Reference, Subject};
+use std::collections::HashSet;
+
+/// A version that a schema refers to, directly or not.
+pub(crate) struct Target {
+    /// The name in the text of its referrer.
+    pub(crate) name: String,
+    pub(crate) subject: Subject,
+    pub(crate) version: u32,
+    /// The position of its first referrer in the list; `None` for the schema itself.
+    pub(crate) referrer: Option<usize>,
+    pub(crate) is_readable: bool,
+}
+
+#[derive(Default)]
+pub(crate) struct Closure {
+    /// Each after its first referrer.
+    pub(crate) targets: Vec<Target>,
+    /// Dependencies first.
+    texts: Vec<NamedText>,
+}
+
+enum Step {
+    Enter(ContextName, Reference, Option<usize>),
+    Leave(NamedText),
+}
+
+impl Api<'_> {
+    /// As in the registry, the first reference of a name counts, and its limits hold (rest-api.md §6.9).
+    pub(crate) async fn closure(self, context: &ContextName, content: &Content) -> Result<Closure, PageError> {
+        let entered = |context: &ContextName, references: &[Reference], referrer| -> Vec<Step> {
+            references.iter().rev().map(|one| Step::Enter(context.clone(), one.clone(), referrer)).collect()
+        };
+        let settings = self.visit.settings();
+        let (mut closure, mut seen, mut bytes) = (Closure::default(), HashSet::new(), 0);
+        let mut waiting = entered(context, &content.references, None);
+        while let Some(step) = waiting.pop() {
+            let (subject, Reference { name, version, .. }, referrer) = match step {
+                Step::Enter(_, reference, _) if !seen.insert(reference.name.clone()) => continue,
+                Step::Enter(context, reference, referrer) => (reference.target(&context), reference, referrer),
+                Step::Leave(text) => {
+                    closure.texts.push(text);
+                    continue;
+                }
+            };
+            let address = route("/subjects", &subject, &format!("/versions/{version}")).flag("deleted", version > 0);
+            let found: Option<StoredVersion> = super::permitted(self.get(address).await)?;
+            let version = found.as_ref().map_or(version.unsigned_abs(), |found| found.version);
+            if let Some(StoredVersion { content, .. }) = &found {
+                bytes += content.schema.len();
+                waiting.push(Step::Leave(NamedText { name: name.clone(), text: content.schema.clone() }));
+                waiting.extend(entered(subject.context(), &content.references, Some(closure.targets.len())));
+            }
+            closure.targets.push(Target { name, subject, version, referrer, is_readable: found.is_some() });
+            if closure.targets.len() > settings.max_reference_closure || bytes > settings.max_referenced_bytes {
+                return Err(PageError::unfit("The references reach more schemas or bytes than the registry allows."));
+            }
+            self.visit.admit(bytes + content.schema.len()).await;
+        }
+        Ok(closure)
+    }
+
+    /// Parses a stored schema, or with [`Strictness::New`] one that is posted.
+    pub(crate) async fn parsed(
+        self,
+        context: &ContextName,
+        content: &Content,
+        strictness: Strictness,
+    ) -> Result<Schema, PageError> {
+        let texts = self.texts(context, content).await?;
+        let schema = registrar_formats::parse(content.schema_type, &content.schema, &texts, strictness);
+        Ok(schema.map_err(PageError::unfit)?.with_references(&content.references))
+    }
+
+    /// Making a codec and using it are always long work, since a few bytes can stand for many values.
+    pub(crate) async fn codec(self, context: &ContextName, content: &Content) -> Result<Codec, PageError> {
+        let texts = self.texts(context, content).await?;
+        self.visit.admit(usize::MAX).await;
+        Codec::new(content.schema_type, &content.schema, &texts).map_err(PageError::unfit)
+    }
+
+    /// The texts of the references, if the schema may be parsed with them.
+    async fn texts(self, context: &ContextName, content: &Content) -> Result<Vec<NamedText>, PageError> {
+        let Closure { targets, texts } = self.closure(context, content).await?;
+        if let Some(hidden) = targets.iter().find(|target| !target.is_readable) {
+            let message = format!("The schema refers to subject '{}', which you may not read.", hidden.subject);
+            return Err(PageError::forbidden(message));
+        }
+        self.visit.admit(content.schema.len()).await;
+        let settings = self.visit.settings();
+        let all = texts.iter().map(|other| &other.text).chain([&content.schema]);
+        let values: usize = all.map(|text| extent(content.schema_type, text).values).sum();
+        if content.schema.len() > settings.max_schema_bytes || values > settings.max_values {
+            return Err(PageError::unfit("The schema has more bytes or values than the registry allows."));
+        }
+        Ok(texts)
+    }
+}

@@ -1,0 +1,41 @@
+//! The style sheet, the script and the icon. They are part of the program.
+
+use crate::response::protected;
+use crate::site::Site;
+use bytes::Bytes;
+use http::{Response, StatusCode};
+use xxhash_rust::xxh3::xxh3_64;
+
+pub(crate) struct Asset {
+    name: &'static str,
+    media_type: &'static str,
+    text: &'static str,
+}
+
+pub(crate) const STYLE: Asset =
+    Asset { name: "style.css", media_type: "text/css; charset=utf-8", text: include_str!("../assets/style.css") };
+pub(crate) const SCRIPT: Asset = Asset {
+    name: "script.js",
+    media_type: "text/javascript; charset=utf-8",
+    text: include_str!("../assets/script.js"),
+};
+pub(crate) const ICON: Asset =
+    Asset { name: "icon.svg", media_type: "image/svg+xml", text: include_str!("../assets/icon.svg") };
+
+impl Asset {
+    /// It changes with the content, so a browser may keep the asset without asking.
+    pub(crate) fn address(&self, site: &Site) -> String {
+        format!("{}/assets/{}?{}", site.root, self.name, self.query())
+    }
+
+    fn query(&self) -> String {
+        format!("v={:x}", xxh3_64(self.text.as_bytes()))
+    }
+}
+
+/// `None` if there is no such asset. During an update, the address of another version may arrive here, and must not be kept.
+pub(crate) fn answer(name: &str, query: Option<&str>) -> Option<Response<Bytes>> {
+    let asset = [STYLE, SCRIPT, ICON].into_iter().find(|asset| asset.name == name)?;
+    let caching = if query == Some(&asset.query()) { "public, max-age=31536000, immutable" } else { "no-cache" };
+    Some(protected(StatusCode::OK, asset.media_type, caching, Bytes::from_static(asset.text.as_bytes())))
+}

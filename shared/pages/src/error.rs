@@ -1,0 +1,63 @@
+//! Why a page cannot be shown, or a change cannot be made.
+
+use bytes::Bytes;
+use http::{Response, StatusCode};
+use serde::Deserialize;
+use std::fmt::Display;
+
+#[derive(Clone, Debug, Deserialize)]
+pub(crate) struct PageError {
+    #[serde(skip)]
+    pub(crate) status: StatusCode,
+    /// `None` unless a route has answered.
+    #[serde(rename = "error_code")]
+    pub(crate) code: Option<u16>,
+    pub(crate) message: String,
+}
+
+impl PageError {
+    pub(crate) fn new(status: StatusCode, message: impl Into<String>) -> Self {
+        Self { status, code: None, message: message.into() }
+    }
+
+    pub(crate) fn invalid(message: impl Into<String>) -> Self {
+        Self::new(StatusCode::BAD_REQUEST, message)
+    }
+
+    pub(crate) fn forbidden(message: impl Into<String>) -> Self {
+        Self::new(StatusCode::FORBIDDEN, message)
+    }
+
+    /// A schema or message that cannot be worked on.
+    pub(crate) fn unfit(why: impl Display) -> Self {
+        Self::new(StatusCode::UNPROCESSABLE_ENTITY, why.to_string())
+    }
+
+    /// A bug or an outage. The detail goes to the log.
+    pub(crate) fn unavailable(message: &str, detail: &str) -> Self {
+        tracing::error!(answer = message, detail, "a page failed");
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, message)
+    }
+
+    /// Reads the error that a route has answered.
+    pub(crate) fn of(answer: &Response<Bytes>) -> Self {
+        let error = serde_json::from_slice(answer.body());
+        let error = error.unwrap_or_else(|_| Self::new(answer.status(), answer.status().to_string()));
+        Self { status: answer.status(), ..error }
+    }
+
+    /// Whether the visitor may not see it. A visitor who has not signed in gets 401 for that.
+    pub(crate) fn is_denial(&self) -> bool {
+        matches!(self.status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN)
+    }
+
+    /// Returns the error to show above its form. Any other error ends the page.
+    pub(crate) fn for_form(self) -> Result<Self, Self> {
+        if self.is_about_input() { Ok(self) } else { Err(self) }
+    }
+
+    /// Whether the same form may succeed with other input, so that it is shown again.
+    pub(crate) fn is_about_input(&self) -> bool {
+        self.status.is_client_error() && self.status != StatusCode::UNAUTHORIZED
+    }
+}

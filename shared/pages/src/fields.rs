@@ -1,0 +1,106 @@
+//! The fields of a query or a form.
+
+use crate::error::PageError;
+use bytes::Bytes;
+use futures_util::stream;
+use http::header::CONTENT_TYPE;
+use http::{HeaderMap, StatusCode};
+use registrar_model::{ContextName, MAX_NAME_BYTES, Subject};
+use std::convert::Infallible;
+use std::str::FromStr;
+
+/// The longest form has a box for each of 100 versions.
+const MAX_FIELDS: usize = 200;
+/// The fields that links repeat, each with the most bytes that a valid value has. A longer one could blow up a page.
+const NAMES: [(&str, usize); 3] =
+    [("context", MAX_NAME_BYTES + 2), ("subject", 2 * MAX_NAME_BYTES + 2), ("scope", 2 * MAX_NAME_BYTES + 2)];
+
+/// Names and values, in the order sent. A file is a field with its text, and a field `filename`.
+#[derive(Debug, Default)]
+pub(crate) struct Fields(Vec<(String, String)>);
+
+impl Fields {
+    pub(crate) fn of_query(query: &[u8]) -> Result<Self, PageError> {
+        let mut fields = Self::default();
+        form_urlencoded::parse(query).try_for_each(|(name, value)| fields.add(&name, &value))?;
+        Ok(fields)
+    }
+
+    pub(crate) async fn of_form(headers: &HeaderMap, body: Bytes) -> Result<Self, PageError> {
+        let media_type = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+        if media_type.starts_with("application/x-www-form-urlencoded") {
+            return Self::of_query(&body);
+        }
+        let boundary = multer::parse_boundary(media_type)
+            .map_err(|_| PageError::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "The request has no form."))?;
+        let broken = |error: multer::Error| PageError::invalid(format!("The form cannot be read: {error}."));
+        let mut parts = multer::Multipart::new(stream::iter([Ok::<_, Infallible>(body)]), boundary);
+        let mut fields = Self::default();
+        while let Some(part) = parts.next_field().await.map_err(broken)? {
+            let name = part.name().unwrap_or_default().to_owned();
+            if let Some(file) = part.file_name() {
+                fields.add("filename", file)?;
+            }
+            let bytes = part.bytes().await.map_err(broken)?;
+            let text = str::from_utf8(&bytes).map_err(|_| PageError::invalid("The file is not text in UTF-8."))?;
+            fields.add(&name, text.trim_start_matches('\u{feff}'))?;
+        }
+        Ok(fields)
+    }
+
+    /// Browsers send the line ends of a text area as CR LF.
+    fn add(&mut self, name: &str, value: &str) -> Result<(), PageError> {
+        if self.0.len() == MAX_FIELDS {
+            return Err(PageError::invalid(format!("The request has more than {MAX_FIELDS} fields.")));
+        }
+        if let Some((_, most)) = NAMES.iter().find(|(known, most)| *known == name && value.len() > *most) {
+            return Err(PageError::invalid(format!("'{name}' has more than {most} bytes.")));
+        }
+        self.0.push((name.to_owned(), value.replace("\r\n", "\n")));
+        Ok(())
+    }
+
+    pub(crate) fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
+        self.0.iter().filter(move |(other, _)| other == name).map(|(_, value)| value.as_str())
+    }
+
+    /// Empty if the field is missing.
+    pub(crate) fn text(&self, name: &str) -> &str {
+        self.0.iter().find(|(other, _)| other == name).map_or("", |(_, value)| value)
+    }
+
+    /// `None` if the field is missing or empty.
+    pub(crate) fn given(&self, name: &str) -> Option<&str> {
+        Some(self.text(name)).filter(|text| !text.is_empty())
+    }
+
+    pub(crate) fn flag(&self, name: &str) -> bool {
+        self.text(name) == "true"
+    }
+
+    pub(crate) fn number<T: FromStr>(&self, name: &str) -> Result<Option<T>, PageError> {
+        let invalid = |_| PageError::invalid(format!("'{name}' is not a whole number in the valid range."));
+        self.given(name).map(|text| text.trim().parse().map_err(invalid)).transpose()
+    }
+
+    pub(crate) fn needed<T: FromStr>(&self, name: &str) -> Result<T, PageError> {
+        self.number(name)?.ok_or_else(|| PageError::invalid(format!("'{name}' is missing.")))
+    }
+
+    /// The field `subject`. A name without a context is one of the field `context`.
+    pub(crate) fn subject(&self) -> Result<Subject, PageError> {
+        let text = self.given("subject").ok_or_else(|| PageError::invalid("Name a subject."))?;
+        Ok(if text.starts_with(":.") { Subject::parse(text) } else { Subject::new(self.context(), text) })
+    }
+
+    /// The context in which the visitor is: that of subject or scope, or else the field `context`.
+    pub(crate) fn context(&self) -> ContextName {
+        let qualified =
+            ["subject", "scope"].map(|name| self.text(name)).into_iter().find(|text| text.starts_with(":."));
+        let context = match qualified {
+            Some(text) => Some(Subject::parse(text).context().clone()),
+            None => self.given("context").filter(|text| *text != "*").and_then(ContextName::parse_lenient),
+        };
+        context.filter(|context| !context.is_global()).unwrap_or_else(ContextName::default_context)
+    }
+}

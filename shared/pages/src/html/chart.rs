@@ -1,0 +1,60 @@
+//! Bar charts. Each bar is a link with its number as text, so a chart needs neither eyes nor a legend.
+
+use crate::address::Address;
+use maud::{Markup, html};
+
+pub(crate) struct Bar {
+    pub(crate) label: String,
+    pub(crate) count: u64,
+    /// The list of what is counted.
+    pub(crate) address: Address,
+}
+
+/// A bar that counts anything is visible.
+fn percent(bar: &Bar, bars: &[Bar]) -> u64 {
+    let most = bars.iter().map(|bar| bar.count).max().unwrap_or_default();
+    bar.count.saturating_mul(100).div_ceil(most.max(1))
+}
+
+pub(crate) fn rows(label: &str, bars: &[Bar]) -> Markup {
+    html! {
+        ul.bars aria-label=(label) {
+            @for bar in bars {
+                li {
+                    a href=(bar.address) {
+                        bdi { (bar.label) }
+                        " "
+                        svg aria-hidden="true" {
+                            rect width={ (percent(bar, bars)) "%" } height="100%" rx="3" {}
+                        }
+                        strong { (bar.count) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// For days. A narrow screen shows them as rows.
+pub(crate) fn columns(label: &str, bars: &[Bar]) -> Markup {
+    html! {
+        ol.columns aria-label=(label) {
+            @for bar in bars {
+                @let height = percent(bar, bars);
+                li {
+                    a href=(bar.address) {
+                        span { (bar.label) }
+                        " "
+                        svg.upright aria-hidden="true" {
+                            rect y={ (100 - height) "%" } width="100%" height={ (height) "%" } rx="3" {}
+                        }
+                        svg.flat aria-hidden="true" {
+                            rect width={ (height) "%" } height="100%" rx="3" {}
+                        }
+                        strong { (bar.count) }
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! Commands to copy, and the empty states that offer one.
+
+use super::code;
+use crate::address::Address;
+use crate::api::route;
+use crate::page::Page;
+use maud::{Markup, html};
+use registrar_http::AccessMode;
+use registrar_model::Subject;
+
+const FIRST_SCHEMA: &str =
+    r#"{"schema": "{\"type\":\"record\",\"name\":\"Order\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"}]}"}"#;
+
+/// Returns the command that calls a route.
+pub(crate) fn curl(page: &Page<'_>, method: &str, route: &Address, body: Option<&str>) -> Markup {
+    let url = page.site.api().map_or_else(
+        || format!("\"$SCHEMA_REGISTRY_URL\"{}", quoted(&route.to_string())),
+        |api| quoted(&format!("{api}{route}")),
+    );
+    // Otherwise curl resolves the subjects `.` and `..`, and calls another route.
+    let has_dots = route.to_string().split(['/', '?']).any(|segment| matches!(segment, "." | ".."));
+    let url = if has_dots { format!("--path-as-is {url}") } else { url };
+    let credentials = match page.visit.options().gate.mode {
+        None | Some(AccessMode::Anonymous) => None,
+        Some(AccessMode::Keys | AccessMode::ReportOnly) => Some("-H \"X-API-Key: $REGISTRAR_API_KEY\""),
+        Some(AccessMode::Authorizer) => Some("-H \"Authorization: Bearer $TOKEN\""),
+        Some(AccessMode::Iam) => Some(
+            "--aws-sigv4 aws:amz -u \"$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY\" \
+             -H \"X-Amz-Security-Token: $AWS_SESSION_TOKEN\"",
+        ),
+    };
+    let mut lines = vec![if method == "GET" { format!("curl {url}") } else { format!("curl -X {method} {url}") }];
+    lines.extend(credentials.map(str::to_owned));
+    lines.extend(body.map(|body| format!("-H 'Content-Type: application/json' \\\n  -d {}", quoted(body))));
+    code::plain("Command", &lines.join(" \\\n  "))
+}
+
+/// One word for a shell, whatever it contains.
+fn quoted(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+/// The command that registers a small schema.
+pub(crate) fn register(page: &Page<'_>, subject: &Subject) -> Markup {
+    curl(page, "POST", &route("/subjects", subject, "/versions"), Some(FIRST_SCHEMA))
+}
+
+/// The command that registers a first subject in the visitor's context. Its name is one that no real subject is likely to have.
+pub(crate) fn register_first(page: &Page<'_>) -> Markup {
+    register(page, &Subject::new(page.fields.context(), "example-value"))
+}
+
+/// What is missing, what to do next, and the command for it.
+pub(crate) fn empty(what: &str, next: &Markup, command: &Markup) -> Markup {
+    html! {
+        div.empty {
+            p.lead { (what) }
+            p { (next) }
+            (command)
+        }
+    }
+}

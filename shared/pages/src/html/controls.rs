@@ -1,0 +1,138 @@
+//! Forms, their controls, and tables.
+
+use crate::address::{Address, PageName};
+use crate::page::Page;
+use maud::{Markup, Render, html};
+
+/// A form that makes a change.
+pub(crate) fn post(page: &Page<'_>, to: PageName, content: &Markup) -> Markup {
+    html! {
+        form method="post" action=(page.to(to)) { (hidden("token", &page.token)) (content) }
+    }
+}
+
+pub(crate) fn hidden(name: &str, value: &impl ToString) -> Markup {
+    html! {
+        input type="hidden" name=(name) value=(value.to_string());
+    }
+}
+
+/// Keeps the visitor's context when a form is sent.
+pub(crate) fn hidden_context(page: &Page<'_>) -> Markup {
+    let context = page.fields.context();
+    html! {
+        @if !context.is_default() { (hidden("context", &context.as_str())) }
+    }
+}
+
+pub(crate) fn text_field(label: &str, name: &str, value: &str) -> Markup {
+    html! {
+        div.field {
+            label for=(name) { (label) }
+            input id=(name) type="text" name=(name) value=(value) autocomplete="off" autocapitalize="none" spellcheck="false";
+        }
+    }
+}
+
+pub(crate) fn text_area(label: &str, name: &str, value: &str, rows: u8) -> Markup {
+    html! {
+        div.field.wide {
+            label for=(name) { (label) }
+            // Browsers drop the first line end of a text area.
+            textarea id=(name) name=(name) rows=(rows) autocapitalize="none" spellcheck="false" { "\n" (value) }
+        }
+    }
+}
+
+/// `options` are values, each with its text.
+pub(crate) fn select<V: AsRef<str>>(
+    label: &str,
+    name: &str,
+    chosen: &str,
+    options: impl IntoIterator<Item = (V, impl Render)>,
+) -> Markup {
+    html! {
+        div.field {
+            label for=(name) { (label) }
+            select id=(name) name=(name) {
+                @for (value, text) in options {
+                    option value=(value.as_ref()) selected[value.as_ref() == chosen] { (text) }
+                }
+            }
+        }
+    }
+}
+
+pub(crate) fn check_box(label: &str, name: &str, is_checked: bool) -> Markup {
+    html! {
+        label.choice {
+            input type="checkbox" name=(name) value="true" checked[is_checked];
+            span { (label) }
+        }
+    }
+}
+
+/// A table whose rows become cards on a narrow screen. A row has one cell for each heading.
+pub(crate) fn table<const N: usize>(
+    label: &str,
+    headings: [&str; N],
+    rows: impl IntoIterator<Item = [Markup; N]>,
+) -> Markup {
+    html! {
+        table aria-label=(label) {
+            thead {
+                tr {
+                    @for heading in headings {
+                        th scope="col" { (heading) }
+                    }
+                }
+            }
+            tbody {
+                @for row in rows {
+                    tr {
+                        @for (heading, cell) in headings.iter().zip(row) {
+                            td data-label=(heading) {
+                                div { (cell) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The links of a list in pages. `first` is `None` on the first page, `next` on the last.
+pub(crate) fn pager(first: Option<Address>, next: Option<Address>) -> Markup {
+    html! {
+        @if first.is_some() || next.is_some() {
+            nav.actions aria-label="Pages" {
+                @if let Some(first) = first {
+                    a.button.quiet href=(first) { "First page" }
+                }
+                @if let Some(next) = next {
+                    a.button.quiet rel="next" href=(next) { "Next page" }
+                }
+            }
+        }
+    }
+}
+
+/// As [`pager`], for a list whose pages are named by the field `cursor`.
+pub(crate) fn cursor_pager(page: &Page<'_>, first: Address, next: Option<String>) -> Markup {
+    let next = next.map(|cursor| first.clone().with("cursor", cursor));
+    pager(page.fields.given("cursor").map(|_| first), next)
+}
+
+/// The link to the result of a form, if its input fits into an address that every front takes.
+pub(crate) fn share(address: &Address) -> Markup {
+    const MAX_ADDRESS_BYTES: usize = 6_000;
+    html! {
+        p.muted {
+            @if address.to_string().len() <= MAX_ADDRESS_BYTES {
+                a href=(address) { "Address of this result" }
+                ". It contains what you have entered."
+            } @else { "The input is too long for an address. To show this result to a colleague, send the input." }
+        }
+    }
+}

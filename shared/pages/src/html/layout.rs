@@ -1,0 +1,165 @@
+//! The frame around every page.
+
+use super::controls::post;
+use super::notice::{Done, error_notice};
+use crate::address::PageName;
+use crate::assets::{ICON, SCRIPT, STYLE};
+use crate::error::PageError;
+use crate::page::Page;
+use crate::pages::sign_in;
+use crate::site::Site;
+use http::StatusCode;
+use maud::{DOCTYPE, Markup, html};
+use registrar_access::{Action, Resource};
+use registrar_http::Standing;
+use registrar_model::Subject;
+
+pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, content: &Markup) -> Markup {
+    let context = page.fields.context();
+    let header = html! {
+        a.brand href=(page.to_here(PageName::Subjects)) {
+            img src=(ICON.address(page.site)) alt="";
+            "registrar"
+        }
+        @if !context.is_default() {
+            a.badge.context href=(page.to_here(PageName::Contexts)) {
+                "Context "
+                bdi { (context.as_str()) }
+            }
+        }
+        (account(page))
+        @if page.standing.is_some() { (navigation(page)) }
+    };
+    let main = html! {
+        h1 {
+            bdi { (title) }
+        }
+        @if let Some(error) = error {
+            (error_notice(page, error))
+        } @else if let Ok(done) = page.fields.text("done").parse::<Done>() {
+            (done)
+        }
+        (content)
+    };
+    document(page.site, title, &header, &main)
+}
+
+pub(crate) fn of_refusal(site: &Site, error: &PageError) -> Markup {
+    let header = html! {
+        a.brand href=(site.address(PageName::Subjects)) {
+            img src=(ICON.address(site)) alt="";
+            "registrar"
+        }
+    };
+    let main = html! {
+        h1 { (title_of(error)) }
+        div.notice.bad role="alert" {
+            samp { (error.message) }
+        }
+        (way_out(site))
+    };
+    document(site, title_of(error), &header, &main)
+}
+
+pub(crate) fn title_of(error: &PageError) -> &'static str {
+    match error.status {
+        StatusCode::NOT_FOUND => "Not found",
+        StatusCode::FORBIDDEN => "Not allowed",
+        status if status.is_server_error() => "Try again later",
+        _ => "This did not work",
+    }
+}
+
+pub(crate) fn way_out(site: &Site) -> Markup {
+    html! {
+        p {
+            a href=(site.address(PageName::Subjects)) { "Go to the subjects" }
+        }
+    }
+}
+
+fn document(site: &Site, title: &str, header: &Markup, main: &Markup) -> Markup {
+    html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                meta name="color-scheme" content="light dark";
+                meta name="robots" content="noindex";
+                title { (title) " · registrar" }
+                link rel="icon" href=(ICON.address(site));
+                link rel="stylesheet" href=(STYLE.address(site));
+                script src=(SCRIPT.address(site)) defer {}
+            }
+            body {
+                a.skip href="#main" { "Skip to the content" }
+                header {
+                    div.bar { (header) }
+                }
+                main #main tabindex="-1" { (main) }
+                footer data-scripted hidden {
+                    label.choice {
+                        input #shortcuts type="checkbox" checked;
+                        span {
+                            "Keys: "
+                            kbd { "/" }
+                            " searches, "
+                            kbd { "j" }
+                            " and "
+                            kbd { "k" }
+                            " move through a list"
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn account(page: &Page<'_>) -> Markup {
+    html! {
+        div.account {
+            @if let Some(principal) = page.principal() {
+                bdi.principal { (principal) }
+                ({
+                    post(
+                        page,
+                        PageName::SignOut,
+                        &html! {
+                            button.quiet { "Sign out" }
+                        },
+                    )
+                })
+            } @else if page.visit.options().gate.is_open() {
+                span.muted { "Open registry" }
+            } @else if page.standing.is_some() && page.name != PageName::SignIn {
+                a href=(sign_in::address(page)) { "Sign in" }
+            }
+        }
+    }
+}
+
+fn navigation(page: &Page<'_>) -> Markup {
+    let context = page.fields.context();
+    let reads_ids = page.may(Action::ReadById, Resource::Context(&context));
+    let scope = Subject::new(context, "");
+    let entries = [
+        (PageName::Subjects, "Subjects", true),
+        (PageName::Check, "Check", true),
+        (PageName::Lookup, "Look up", reads_ids || page.visit.settings().ids_by_subject),
+        (PageName::Decode, "Decode", true),
+        (PageName::Contexts, "Contexts", true),
+        (PageName::Settings, "Settings", page.may(Action::ReadConfig, Resource::of_scope(&scope))),
+        (PageName::Statistics, "Statistics", page.may(Action::ReadAudit, Resource::Registry)),
+        (PageName::Audit, "Audit", page.standing.as_ref().is_some_and(Standing::may_audit)),
+        (PageName::Api, "API", page.may(Action::ReadServer, Resource::Registry)),
+    ];
+    html! {
+        nav aria-label="Main" {
+            @for (name, label, _) in entries.into_iter().filter(|(.., is_offered)| *is_offered) {
+                a href=(page.to_here(name)) aria-current=[(name == page.name).then_some("page")] { (label) }
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Subjects, versions, ids and times as links.
+
+use super::time::instant;
+use crate::address::PageName;
+use crate::api::answers::StoredVersion;
+use crate::page::Page;
+use maud::{Markup, html};
+use registrar_access::{Action, Resource};
+use registrar_model::{ContextName, SchemaType, Subject};
+
+/// `bdi` keeps a name with marks of direction from turning the text around it.
+pub(crate) fn subject(page: &Page<'_>, subject: &Subject) -> Markup {
+    html! {
+        a href=(page.to_subject(subject)) {
+            bdi { (subject.to_string()) }
+        }
+    }
+}
+
+pub(crate) fn version(page: &Page<'_>, subject: &Subject, version: u32) -> Markup {
+    html! {
+        a href=(page.to_version(subject, version)) { "version " (version) }
+    }
+}
+
+pub(crate) fn id(page: &Page<'_>, context: &ContextName, id: u32) -> Markup {
+    html! {
+        a href=(page.to(PageName::Lookup).within(context).with("q", id)) { "id " (id) }
+    }
+}
+
+/// A subject, a context or the registry, as the place of a setting.
+pub(crate) fn scope(page: &Page<'_>, scope: &Subject) -> Markup {
+    html! {
+        a href=(page.to(PageName::Settings).with("scope", scope)) {
+            bdi { (scope_name(scope)) }
+        }
+    }
+}
+
+pub(crate) fn scope_name(scope: &Subject) -> String {
+    match scope.context() {
+        _ if !scope.is_context() => format!("subject {scope}"),
+        context if context.is_default() => "the top level".to_owned(),
+        context if context.is_global() => "all contexts".to_owned(),
+        context => format!("context {}", context.as_str()),
+    }
+}
+
+/// When a version was written. It leads to the events of its subject, or for a visitor who may not read them to the version.
+pub(crate) fn written(page: &Page<'_>, stored: &StoredVersion) -> Markup {
+    let address = if page.may(Action::ReadAudit, Resource::Subject(&stored.subject)) {
+        page.to(PageName::Audit).with("subject", &stored.subject)
+    } else {
+        page.to_version(&stored.subject, stored.version)
+    };
+    html! {
+        @if let Some(millis) = stored.ts {
+            a.muted href=(address) { (instant(millis)) }
+        }
+    }
+}
+
+pub(crate) fn author(name: Option<&str>) -> Markup {
+    html! {
+        @if let Some(name) = name {
+            bdi { (name) }
+        } @else {
+            span.muted { "anonymous" }
+        }
+    }
+}
+
+pub(crate) fn language(schema_type: SchemaType) -> &'static str {
+    match schema_type {
+        SchemaType::Avro => "Avro",
+        SchemaType::Json => "JSON Schema",
+        SchemaType::Protobuf => "Protobuf",
+    }
+}

@@ -1,0 +1,90 @@
+//! What a page says about a change or an error.
+
+use crate::address::{Address, PageName};
+use crate::error::PageError;
+use crate::page::Page;
+use crate::response;
+use bytes::Bytes;
+use http::Response;
+use maud::{Markup, Render, html};
+use registrar_access::{Action, Resource};
+use strum::{EnumString, IntoStaticStr};
+
+/// A change that was made. The address names it, so a link cannot put a text of its own on a page.
+#[derive(Clone, Copy, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub(crate) enum Done {
+    Registered,
+    Proposed,
+    Discarded,
+    Deleted,
+    DeletedPermanently,
+    Restored,
+    Saved,
+    SignedOut,
+}
+
+impl Done {
+    /// Sends the browser to a page that says it, so that a reload does not repeat the change.
+    pub(crate) fn at(self, address: Address) -> Response<Bytes> {
+        response::redirect(&address.with("done", <&str>::from(self)))
+    }
+}
+
+impl Render for Done {
+    fn render(&self) -> Markup {
+        let text = match self {
+            Self::Registered => "The schema is registered.",
+            Self::Proposed => "The draft waits for approval.",
+            Self::Discarded => "The draft is discarded.",
+            Self::Deleted => "Soft-deleted. Records with its id can still be read, and it can be restored.",
+            Self::DeletedPermanently => "Deleted permanently.",
+            Self::Restored => "Restored.",
+            Self::Saved => "Saved.",
+            Self::SignedOut => "You are signed out.",
+        };
+        html! {
+            p.notice.good role="status" { (text) }
+        }
+    }
+}
+
+pub(crate) fn error_notice(page: &Page<'_>, error: &PageError) -> Markup {
+    let code = error.code.filter(|_| page.may(Action::ReadServer, Resource::Registry));
+    html! {
+        div.notice.bad role="alert" {
+            samp { (error.message) }
+            @if let Some(code) = code {
+                " "
+                a href=(page.to_here(PageName::Api).with("error", code)) { "Error " (code) }
+            }
+        }
+    }
+}
+
+/// A part of a page that cannot be shown, while the rest can.
+pub(crate) fn part(shown: Result<Markup, PageError>) -> Result<Markup, PageError> {
+    match shown {
+        Err(error) if error.is_about_input() => Ok(html! {
+            p.notice {
+                samp { (error.message) }
+            }
+        }),
+        shown => shown,
+    }
+}
+
+/// A word with the colour of its meaning.
+pub(crate) fn badge(word: &str) -> Markup {
+    let tone = match word {
+        "live" | "compatible" | "passed" | "added" => "good",
+        "deprecated" | "undecided" | "changed" | "warning" | "WARN" | "IMPORT" | "READONLY" | "READONLY_OVERRIDE" => {
+            "warn"
+        }
+        "deleted" | "disabled" | "incompatible" | "failed" | "removed" | "ERROR" | "unauthorized" => "bad",
+        _ => "plain",
+    };
+    html! {
+        span.badge.(tone) { (word) }
+    }
+}

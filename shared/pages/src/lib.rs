@@ -1,0 +1,51 @@
+//! The pages for people at `/ui` (`docs/UI.md`), rendered on the server.
+//!
+//! A page is a client of the API within the process. It reads and changes the registry only by calls of routes (`api`), so
+//! rights, limits and audit events are those of the API.
+//!
+//! To add a page:
+//!
+//! 1. Name it in `PageName` (`address.rs`). Its address is `/ui/NAME`, and all else is in the query.
+//! 2. Write its file in `pages/`: `show` answers GET, `change` answers POST. `html/` has the parts that pages share.
+//! 3. Add both to `router.rs`, which has checked session, origin and token before it calls them.
+//! 4. Add its address to `tests/browser/tour.js`, which checks every page and makes its picture.
+
+mod address;
+mod api;
+mod assets;
+mod comparison;
+mod error;
+mod fields;
+mod html;
+mod outline;
+mod page;
+mod pages;
+mod response;
+mod router;
+mod session;
+mod site;
+
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use http::{Response, StatusCode};
+use registrar_http::{Pages, Visit, Visitor};
+
+/// The value of [`registrar_http::ServedPages::pages`].
+pub const PAGES: &dyn Pages = &AllPages;
+
+#[derive(Debug)]
+struct AllPages;
+
+impl Pages for AllPages {
+    fn answer<'a>(&self, visit: Visit<'a>, body: Bytes) -> BoxFuture<'a, Response<Bytes>> {
+        Box::pin(router::answer(visit, body))
+    }
+
+    fn visitor<'a>(&self, visit: Visit<'a>) -> BoxFuture<'a, Visitor> {
+        Box::pin(router::visitor(visit))
+    }
+
+    fn refusal(&self, visit: &Visit<'_>, status: StatusCode, message: &str) -> Response<Bytes> {
+        router::refusal(visit, &error::PageError::new(status, message))
+    }
+}

@@ -1,0 +1,27 @@
+//! The outline of a schema, if it is small enough to be shown.
+
+use crate::error::PageError;
+use crate::page::Page;
+use registrar_formats::Schema;
+use registrar_formats::review::{Outline, outline};
+
+/// Most bytes of the full names of all fields. A long name of a type counts once for each of its fields, so they can be far longer
+/// than the text.
+const MAX_PATH_BYTES: usize = 4 << 20;
+
+/// Showing an outline is long work, however short the text is.
+pub(crate) async fn of(page: &Page<'_>, schema: &Schema) -> Result<Outline, PageError> {
+    page.visit.admit(usize::MAX).await;
+    let outline = outline(schema).map_err(PageError::unfit)?;
+    let namespace = outline.namespace.as_ref().map_or(0, String::len);
+    let paths = outline.types.iter().flat_map(|one| {
+        let own = namespace + one.head.name.len();
+        one.fields.iter().map(move |field| own + field.name.len() + field.kind.len()).chain([own])
+    });
+    if paths.sum::<usize>() > MAX_PATH_BYTES {
+        return Err(PageError::unfit(
+            "The names of its fields are too long in all to be shown one by one. Read the text.",
+        ));
+    }
+    Ok(outline)
+}

@@ -1,0 +1,113 @@
+//! The input of a page, and its answer.
+
+use crate::address::{Address, PageName};
+use crate::api::Api;
+use crate::error::PageError;
+use crate::fields::Fields;
+use crate::session::Signer;
+use crate::site::Site;
+use crate::{html, response};
+use bytes::Bytes;
+use http::{Response, StatusCode};
+use maud::Markup;
+use registrar_access::{Action, Resource};
+use registrar_formats::json_extent;
+use registrar_http::{Standing, Visit};
+use registrar_model::Subject;
+use serde_json::Value;
+
+pub(crate) type Answer = Result<Response<Bytes>, PageError>;
+
+/// A request whose session, and for POST whose origin and token, are checked.
+pub(crate) struct Page<'a> {
+    pub(crate) name: PageName,
+    pub(crate) visit: &'a Visit<'a>,
+    pub(crate) site: &'a Site,
+    pub(crate) signer: &'a Signer,
+    pub(crate) api: Api<'a>,
+    /// `None` if the gate does not let the visitor in. Then only the pages that sign in are shown.
+    pub(crate) standing: Option<Standing>,
+    /// The value that each form must send.
+    pub(crate) token: String,
+    /// The query of GET, or the form of POST.
+    pub(crate) fields: Fields,
+}
+
+impl Page<'_> {
+    pub(crate) fn show(&self, title: &str, content: &Markup) -> Response<Bytes> {
+        self.show_with(None, title, content)
+    }
+
+    /// Shows a form again, below the reason why it was refused.
+    pub(crate) fn show_with(&self, error: Option<&PageError>, title: &str, content: &Markup) -> Response<Bytes> {
+        let status = error.map_or(StatusCode::OK, |error| error.status);
+        response::page(status, html::layout::of_page(self, title, error, content))
+    }
+
+    pub(crate) fn to(&self, page: PageName) -> Address {
+        self.site.address(page)
+    }
+
+    /// The address of a page in the visitor's context.
+    pub(crate) fn to_here(&self, page: PageName) -> Address {
+        self.to(page).within(&self.fields.context())
+    }
+
+    pub(crate) fn to_subject(&self, subject: &Subject) -> Address {
+        self.to(PageName::Subject).with("subject", subject)
+    }
+
+    pub(crate) fn to_version(&self, subject: &Subject, version: u32) -> Address {
+        self.to(PageName::Version).of_version(subject, version)
+    }
+
+    pub(crate) fn to_difference(&self, subject: &Subject, old: u32, new: u32) -> Address {
+        self.to(PageName::Difference).with("subject", subject).with("old", old).with("new", new)
+    }
+
+    /// Reads JSON that the visitor has entered. It is counted first, as a body is: its tree takes many times its text.
+    pub(crate) fn json(&self, label: &str, text: &str) -> Result<Value, PageError> {
+        let most = self.visit.options().max_values;
+        if json_extent(text.as_bytes()).values > most {
+            return Err(PageError::new(
+                StatusCode::PAYLOAD_TOO_LARGE,
+                format!("{label}: this has more than {most} values."),
+            ));
+        }
+        serde_json::from_str(text).map_err(|error| PageError::invalid(format!("{label}: this is not JSON: {error}.")))
+    }
+
+    pub(crate) fn principal(&self) -> Option<&str> {
+        self.standing.as_ref()?.principal()
+    }
+
+    pub(crate) fn may(&self, action: Action, resource: Resource<'_>) -> bool {
+        self.standing.as_ref().is_some_and(|standing| standing.may(action, resource))
+    }
+
+    /// Whether to offer a change. A replica makes none.
+    pub(crate) fn may_change(&self, action: Action, resource: Resource<'_>) -> bool {
+        !self.visit.options().replica && self.may(action, resource)
+    }
+
+    /// Whether the visitor may make a version live without a draft.
+    pub(crate) fn may_skip_approval(&self, subject: &Subject) -> bool {
+        !self.visit.settings().require_approval || self.may(Action::ApproveDraft, Resource::Subject(subject))
+    }
+
+    pub(crate) fn may_register(&self, subject: &Subject) -> bool {
+        self.may_change(Action::RegisterSchema, Resource::Subject(subject)) && self.may_skip_approval(subject)
+    }
+
+    /// Refuses a page that only offers a change, if the visitor may not make it.
+    pub(crate) fn demand(&self, action: Action, subject: &Subject) -> Result<(), PageError> {
+        if self.visit.options().replica {
+            return Err(PageError::forbidden("This registry is a replica. Make changes in the region that writes."));
+        }
+        if self.may(action, Resource::Subject(subject)) {
+            return Ok(());
+        }
+        let status = if self.principal().is_some() { StatusCode::FORBIDDEN } else { StatusCode::UNAUTHORIZED };
+        Err(PageError::new(status, format!("You lack the right {} on subject '{subject}'.", action.name())))
+    }
+}

@@ -1,0 +1,63 @@
+//! The form that checks a schema and registers it.
+
+use super::posted::Posted;
+use super::{check_report, mode};
+use crate::address::PageName;
+use crate::error::PageError;
+use crate::html::controls::share;
+use crate::page::{Answer, Page};
+use http::Method;
+use maud::{Markup, html};
+use registrar_access::{Action, Resource};
+
+pub(crate) async fn show(page: &Page<'_>) -> Answer {
+    let posted = Posted::read(page).await?;
+    let is_sent = page.visit.request().method == Method::POST || page.fields.given("schema").is_some();
+    if !is_sent {
+        return with_form(page, &posted, None, &Markup::default()).await;
+    }
+    match check_report::of(page, &posted).await {
+        Ok(report) => {
+            with_form(
+                page,
+                &posted,
+                None,
+                &html! {
+                    (report)
+                    (share(&posted.address(page)))
+                },
+            )
+            .await
+        }
+        Err(error) => with_form(page, &posted, Some(&error.for_form()?), &Markup::default()).await,
+    }
+}
+
+pub(crate) async fn with_form(page: &Page<'_>, posted: &Posted, error: Option<&PageError>, report: &Markup) -> Answer {
+    let title = if page.name == PageName::Register { "Register a schema" } else { "Check a schema" };
+    let form = posted.form(page, &offer(page).await?);
+    Ok(page.show_with(error, title, &html! {
+        (report)
+        p.muted {
+            "A check stores nothing. It says what a registration would do. Without a subject, the schema is only parsed."
+        }
+        (form)
+    }))
+}
+
+/// The button that stores the schema, once the subject is known and the visitor may use it.
+async fn offer(page: &Page<'_>) -> Result<Markup, PageError> {
+    let Ok(subject) = page.fields.subject() else { return Ok(Markup::default()) };
+    let proposes =
+        page.visit.settings().require_approval && page.may_change(Action::ChangeDrafts, Resource::Subject(&subject));
+    let registers = page.may_register(&subject);
+    let is_open = (registers || proposes) && !mode::is_read_only(page, &subject).await?;
+    Ok(html! {
+        @if is_open && registers {
+            button formaction=(page.to(PageName::Register)) { "Register" }
+        }
+        @if is_open && proposes {
+            button formaction=(page.to(PageName::Register)) name="draft" value="true" { "Propose as a draft" }
+        }
+    })
+}

@@ -1,0 +1,191 @@
+//! What a check has found. The verdict is that of `POST /subjects/{subject}/validate`; the page adds reasons and remedies.
+
+use super::difference;
+use super::posted::Posted;
+use crate::api::answers::{Summary, Validation};
+use crate::api::{found, permitted, route};
+use crate::comparison::{Comparison, Verdict};
+use crate::error::PageError;
+use crate::html::controls::table;
+use crate::html::notice::{badge, part};
+use crate::html::{changes, links, tree};
+use crate::outline;
+use crate::page::Page;
+use maud::{Markup, html};
+use registrar_formats::{Schema, Strictness};
+use registrar_http::ErrorCode;
+use registrar_model::{Level, Subject};
+
+pub(crate) async fn of(page: &Page<'_>, posted: &Posted) -> Result<Markup, PageError> {
+    let Ok(subject) = page.fields.subject() else { return only_parsed(page, posted).await };
+    let validation: Validation = page
+        .api
+        .through_alias()
+        .post(posted.at(route("/subjects", &subject, "/validate")), &posted.body(page)?)
+        .await?;
+    let summary = permitted(found(page.api.summary(&subject).await))?.flatten();
+    let details = match &summary {
+        Some(summary) if !is_unparsed(&validation) => part(details(page, posted, summary, &validation).await)?,
+        _ => Markup::default(),
+    };
+    Ok(html! {
+        (verdict(page, &subject, &validation))
+        ({
+            table(
+                "Steps of the check",
+                ["Step", "Result", "Details"],
+                steps(&validation),
+            )
+        })
+        (details)
+    })
+}
+
+async fn only_parsed(page: &Page<'_>, posted: &Posted) -> Result<Markup, PageError> {
+    let schema = page.api.parsed(&page.fields.context(), &posted.content(page)?, Strictness::New).await?;
+    schema.validate(false).map_err(PageError::unfit)?;
+    Ok(html! {
+        p.notice.good role="status" { "The schema parses. Name a subject to check its rules and compatibility." }
+        (tree::of(page, &outline::of(page, &schema).await?, None)?)
+    })
+}
+
+fn is_unparsed(validation: &Validation) -> bool {
+    validation.error_code == Some(ErrorCode::InvalidSchema.number())
+}
+
+fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation) -> Markup {
+    html! {
+        p.notice.(if validation.is_valid { "good" } else { "bad" }) role="status" {
+            @match (validation.is_valid, validation.is_new, validation.version) {
+                (false, ..) => {
+                    strong { "It would be refused." }
+                }
+                (true, Some(false), Some(version)) => {
+                    strong { "It is registered already" }
+                    ", as "
+                    (links::version(page, subject, version))
+                    "."
+                }
+                (true, _, Some(version)) => {
+                    strong { "It would be accepted" }
+                    ", as "
+                    a href=(page.to_subject(subject)) { "version " (version) }
+                    "."
+                }
+                (true, ..) => {
+                    strong { "It would be accepted." }
+                }
+            }
+        }
+    }
+}
+
+fn steps(validation: &Validation) -> Vec<[Markup; 3]> {
+    let Validation { violations, is_compatible, .. } = validation;
+    let message = html! {
+        samp { (validation.message.as_deref().unwrap_or_default()) }
+    };
+    let step = |name, result, details| {
+        [
+            html! {
+                (name)
+            },
+            badge(result),
+            details,
+        ]
+    };
+    let breaks_rule = violations.iter().any(|one| one.level == "ERROR");
+    if is_unparsed(validation) {
+        let skipped = |name| step(name, "not checked", Markup::default());
+        return vec![step("Parse", "failed", message), skipped("Rules"), skipped("Compatibility")];
+    }
+    // The mode, a limit or a missing approval may refuse it before any step.
+    if !validation.is_valid && !breaks_rule && *is_compatible != Some(false) {
+        return vec![step("Registration", "failed", message)];
+    }
+    let rules = html! {
+        @for one in violations {
+            p {
+                (badge(&one.level))
+                " "
+                code { (one.rule) }
+                " "
+                samp { (one.message) }
+                @if let Some(path) = &one.path {
+                    " at "
+                    code { (path) }
+                }
+            }
+        }
+    };
+    // The errors of the rules come first.
+    let messages = validation.errors.iter().skip(violations.iter().filter(|one| one.level == "ERROR").count());
+    let messages = html! {
+        details {
+            summary { "The registry's messages" }
+            @for text in messages {
+                p {
+                    samp { (text) }
+                }
+            }
+        }
+    };
+    vec![
+        step("Parse", "passed", Markup::default()),
+        step(
+            "Rules",
+            if breaks_rule {
+                "failed"
+            } else if violations.is_empty() {
+                "passed"
+            } else {
+                "warning"
+            },
+            rules,
+        ),
+        match is_compatible {
+            Some(true) => step("Compatibility", "passed", Markup::default()),
+            Some(false) => step("Compatibility", "failed", messages),
+            None => step("Compatibility", "not checked", Markup::default()),
+        },
+    ]
+}
+
+async fn details(
+    page: &Page<'_>,
+    posted: &Posted,
+    summary: &Summary,
+    validation: &Validation,
+) -> Result<Markup, PageError> {
+    let (subject, Some(latest)) = (&summary.subject, summary.latest_version) else { return Ok(Markup::default()) };
+    let schema = page.api.parsed(subject.context(), &posted.content(page)?, Strictness::Existing).await?;
+    let remedies = if validation.is_compatible == Some(false) {
+        remedies(page, &schema, summary, latest).await?
+    } else {
+        Markup::default()
+    };
+    let changes = difference::by_field(page, &page.api.version(subject, latest).await?, &schema).await?;
+    Ok(html! {
+        (remedies)
+        h2 { "Changes since " (links::version(page, subject, latest)) }
+        (changes)
+    })
+}
+
+/// Empty where this page cannot tell which versions the registry has compared.
+async fn remedies(page: &Page<'_>, schema: &Schema, summary: &Summary, latest: u32) -> Result<Markup, PageError> {
+    let config = difference::config(page, &summary.subject).await?;
+    let level = config["compatibilityLevel"].as_str().and_then(Level::parse);
+    let Some(level) = level.filter(|_| config.get("compatibilityGroup").is_none()) else {
+        return Ok(Markup::default());
+    };
+    let earlier = if level.is_transitive() { summary.versions.iter().rev().copied().collect() } else { vec![latest] };
+    let comparison =
+        Comparison::of(page.api, schema, (&summary.subject, &earlier), difference::policy(&config)).await?;
+    let Verdict::Incompatible(obstacles) = comparison.verdict(level) else { return Ok(Markup::default()) };
+    Ok(html! {
+        h2 { "What " (level.name()) " would accept" }
+        (changes::obstacles(page, &summary.subject, &obstacles))
+    })
+}

@@ -1,0 +1,110 @@
+//! The list of contexts, and the forms that create, describe and delete one.
+
+use crate::address::{Address, PageName};
+use crate::api::{found, route, side_by_side};
+use crate::error::PageError;
+use crate::html::command;
+use crate::html::controls::{hidden, pager, post, table, text_field};
+use crate::html::notice::Done;
+use crate::page::{Answer, Page};
+use http::Method;
+use maud::{Markup, html};
+use registrar_access::{Action, Resource};
+use registrar_model::{ContextName, Subject};
+use serde_json::{Value, json};
+
+const ROWS: usize = 50;
+
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+    let offset = page.fields.number::<u32>("offset")?.unwrap_or_default() as usize;
+    let names: Vec<String> =
+        page.api.get(Address::new("/contexts").with("offset", offset).with("limit", ROWS + 1)).await?;
+    let contexts: Vec<_> = names.iter().take(ROWS).filter_map(|name| ContextName::parse(name)).collect();
+    let rows = side_by_side(contexts.iter().map(|context| row(page, context)).collect()).await?;
+    let first = page.to_here(PageName::Contexts);
+    let next = (names.len() > ROWS).then(|| first.clone().with("offset", offset + ROWS));
+    let may_change = |context: &ContextName| page.may_change(Action::ChangeContext, Resource::Context(context));
+    let form = html! {
+        div.filters {
+            (text_field("Name", "name", page.fields.text("name")))
+            div.grow { (text_field("Description", "description", page.fields.text("description"))) }
+            button { "Save the context" }
+        }
+    };
+    let create = command::curl(page, "POST", &Address::new("/contexts"), Some(r#"{"name": "staging"}"#));
+    Ok(page.show_with(
+        error.as_ref(),
+        "Contexts",
+        &html! {
+            p.muted { "A context has its own subjects, ids and settings." }
+            @if !rows.is_empty() { (table("Contexts", ["Context", "Description", "More"], rows)) }
+            (pager((offset > 0).then_some(first), next))
+            @if offset == 0 && contexts.iter().all(ContextName::is_default) {
+                ({
+                    command::empty(
+                        "There is no context besides the default one.",
+                        &html! {
+                            "This creates one:"
+                        },
+                        &create,
+                    )
+                })
+            }
+            @if contexts.iter().chain([&page.fields.context()]).any(may_change) {
+                h2 { "Create or describe a context" }
+                (post(page, PageName::Contexts, &form))
+            }
+        },
+    ))
+}
+
+async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], PageError> {
+    let (name, scope) = (context.as_str(), Subject::new(context.clone(), ""));
+    let (mut description, mut is_deletable) = (Value::from("For subjects that name no context."), false);
+    if !context.is_default() {
+        let described: Option<Value> = found(page.api.get(route("/contexts", &name, "")).await)?;
+        description = described.unwrap_or_default()["description"].take();
+    }
+    if !context.is_default() && page.may_change(Action::ChangeContext, Resource::Context(context)) {
+        let subjects = Address::new("/subjects").with("subjectPrefix", &scope).flag("deleted", true).with("limit", 1);
+        is_deletable = page.api.get::<Vec<String>>(subjects).await?.is_empty();
+    }
+    let delete = html! {
+        (hidden("name", &name))
+        button.danger name="delete" value="true" aria-label={ "Delete " (name) } { "Delete" }
+    };
+    Ok([
+        html! {
+            a href=(page.to(PageName::Subjects).within(context)) {
+                bdi {
+                    @if context.is_default() { "Default" } @else { (name) }
+                }
+            }
+        },
+        html! {
+            bdi { (description.as_str().unwrap_or_default()) }
+        },
+        html! {
+            div.actions {
+                @if page.may(Action::ReadConfig, Resource::of_scope(&scope)) {
+                    a href=(page.to(PageName::Settings).with("scope", &scope)) { "Settings" }
+                }
+                @if is_deletable { (post(page, PageName::Contexts, &delete)) }
+            }
+        },
+    ])
+}
+
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    let (name, deletes) = (page.fields.text("name"), page.fields.flag("delete"));
+    let changed = if deletes {
+        page.api.change(Method::DELETE, route("/contexts", &name, ""), None).await
+    } else {
+        let body = json!({ "name": name.trim(), "description": page.fields.given("description") });
+        page.api.change(Method::POST, Address::new("/contexts"), Some(body)).await
+    };
+    match changed {
+        Ok(()) => Ok(if deletes { Done::DeletedPermanently } else { Done::Saved }.at(page.to(PageName::Contexts))),
+        Err(error) => show(page, Some(error.for_form()?)).await,
+    }
+}

@@ -1,0 +1,154 @@
+//! The decoder of messages: hex or base64 in, JSON out (`docs/CODECS.md`).
+
+use super::lookup::id_route;
+use crate::address::PageName;
+use crate::api::answers::{Content, ContextId};
+use crate::api::route;
+use crate::error::PageError;
+use crate::html::controls::{post, select, share, text_area, text_field};
+use crate::html::{code, command, links};
+use crate::page::{Answer, Page};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD_NO_PAD;
+use maud::{Markup, html};
+use registrar_codecs::{Frame, SchemaKey, hex};
+use registrar_model::ContextName;
+
+const FIELDS: [&str; 5] = ["message", "format", "header", "context", "id"];
+const FORMATS: [(&str, &str); 3] = [("", "Recognize it"), ("hex", "Hex"), ("base64", "Base64")];
+const CONSUME: &str = "kcat -b BROKER -t TOPIC -C -c 1 -f '%s' | base64";
+
+pub(crate) async fn show(page: &Page<'_>) -> Answer {
+    let fields = &page.fields;
+    let (error, result) =
+        if fields.text("message").trim().is_empty() && fields.given("header").or(fields.given("id")).is_none() {
+            let next = html! {
+                "Paste the key or value of a record. This prints one from a topic:"
+            };
+            (None, command::empty("There is no message yet.", &next, &code::plain("Command", CONSUME)))
+        } else {
+            match decoded(page).await {
+                Ok(result) => (None, result),
+                Err(error) => (Some(error.for_form()?), Markup::default()),
+            }
+        };
+    let form = html! {
+        (text_area("Message, as hex or base64", "message", fields.text("message"), 5))
+        div.filters {
+            (select("Format", "format", fields.text("format"), FORMATS))
+            (text_field("Context of the id", "context", fields.text("context")))
+        }
+        details open[fields.given("header").or(fields.given("id")).is_some()] {
+            summary { "The message has no prefix with an id" }
+            div.filters {
+                div.grow { ({
+                    text_field(
+                        "Value of the header with the guid",
+                        "header",
+                        fields.text("header"),
+                    )
+                }) }
+                (text_field("Or the id of its schema", "id", fields.text("id")))
+            }
+        }
+        div.actions {
+            button { "Decode" }
+        }
+    };
+    Ok(page.show_with(
+        error.as_ref(),
+        "Decode a message",
+        &html! {
+            (post(page, PageName::Decode, &form))
+            (result)
+        },
+    ))
+}
+
+/// A text of hex digits is also base64. It counts as hex unless the visitor says otherwise, or only base64 gives a prefix.
+fn bytes(text: &str, format: &str) -> Result<Vec<u8>, PageError> {
+    let letters = text.split_whitespace().collect::<String>().replace('-', "+").replace('_', "/");
+    let base64 = STANDARD_NO_PAD.decode(letters.trim_end_matches('=')).map_err(|error| error.to_string());
+    let hex = hex::parse_dump(text).map_err(|error| error.to_string());
+    let has_prefix =
+        |read: &Result<Vec<u8>, String>| read.as_ref().is_ok_and(|bytes| matches!(bytes.first(), Some(0 | 1)));
+    let read = match format {
+        "hex" => hex,
+        "base64" => base64,
+        _ if has_prefix(&base64) && !has_prefix(&hex) => base64,
+        _ => hex.or_else(|not_hex| base64.map_err(|not_base64| format!("as hex, {not_hex}; as base64, {not_base64}"))),
+    };
+    read.map_err(|why| PageError::invalid(format!("The bytes cannot be read: {why}")))
+}
+
+async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
+    let fields = &page.fields;
+    page.visit.admit(usize::MAX).await;
+    let message = bytes(fields.text("message"), fields.text("format"))?;
+    let header = fields.given("header").map(|text| bytes(text, fields.text("format"))).transpose()?;
+    let (context, id, frame) = if let Some(id) = fields.number("id")? {
+        (fields.context(), id, Frame::bare(&message, None))
+    } else {
+        let (key, frame) = Frame::read(&message, header.as_deref()).map_err(PageError::unfit)?;
+        let (context, id) = place_of(page, key).await?;
+        (context, id, frame)
+    };
+    let content: Content = page.api.get(id_route(&context, id, "")).await?;
+    let decoded = page.api.codec(&context, &content).await?.decode(frame).map_err(PageError::unfit)?;
+    Ok(html! {
+        h2 { "Content" }
+        p {
+            (links::language(content.schema_type))
+            ", written with "
+            (links::id(page, &context, id))
+            @if let Some(name) = &decoded.message_type {
+                " as "
+                code { (name) }
+            }
+            "."
+        }
+        (code::json("Content", &decoded.value))
+        ({
+            share(
+                &FIELDS
+                    .iter()
+                    .fold(
+                        page.to(PageName::Decode),
+                        |address, name| address.with(name, fields.text(name)),
+                    ),
+            )
+        })
+    })
+}
+
+/// A guid is the same in every context, so any of its ids will do.
+async fn place_of(page: &Page<'_>, key: SchemaKey) -> Result<(ContextName, u32), PageError> {
+    let guid = match key {
+        SchemaKey::Id(id) => return Ok((page.fields.context(), id.get())),
+        SchemaKey::Guid(guid) => guid,
+    };
+    let ids: Vec<ContextId> = page.api.get(route("/schemas/guids", &guid, "/ids")).await?;
+    let first = ids.iter().find_map(|one| Some((ContextName::parse_lenient(&one.context)?, one.id)));
+    first.ok_or_else(|| PageError::unfit(format!("No schema has the guid {guid}.")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::bytes;
+
+    #[test]
+    fn the_format_is_recognized() {
+        for (text, format, expected) in [
+            ("00 0000 0001 2a", "", Some(&[0, 0, 0, 0, 1, 42][..])),
+            ("AAAAAAEq\n", "", Some(&[0, 0, 0, 0, 1, 42])),
+            ("AAAAAAEA", "", Some(&[0, 0, 0, 0, 1, 0])),
+            ("AAAAAAEA", "hex", Some(&[0xaa, 0xaa, 0xaa, 0xea])),
+            ("AAAAAAE-_w==", "", Some(&[0, 0, 0, 0, 1, 62, 255])),
+            ("2a00", "", Some(&[42, 0])),
+            ("2a00", "base64", Some(&[0xd9, 0xad, 0x34])),
+            ("<b>", "", None),
+        ] {
+            assert_eq!(bytes(text, format).ok().as_deref(), expected, "{text}");
+        }
+    }
+}

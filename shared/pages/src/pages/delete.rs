@@ -1,0 +1,87 @@
+//! The delete of a subject or a version: first soft, then permanent, each after its name is typed.
+
+use crate::address::PageName;
+use crate::api::{route, version_route};
+use crate::error::PageError;
+use crate::html::controls::{hidden, post, text_field};
+use crate::html::links;
+use crate::html::notice::Done;
+use crate::page::{Answer, Page};
+use http::{Method, StatusCode};
+use maud::html;
+use registrar_access::Action;
+
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+    let summary = page.api.summary(&page.fields.subject()?).await?;
+    let (subject, version) = (&summary.subject, page.fields.number::<u32>("version")?);
+    if version.is_some_and(|version| !summary.all_versions().contains(&version)) {
+        return Err(PageError::new(StatusCode::NOT_FOUND, "The subject has no such version."));
+    }
+    let is_permanent = version.map_or(summary.versions.is_empty(), |version| !summary.versions.contains(&version));
+    page.demand(if version.is_some() { Action::DeleteVersion } else { Action::DeleteSubject }, subject)?;
+    if is_permanent {
+        page.demand(Action::DeletePermanently, subject)?;
+    }
+    let (title, back) = (if is_permanent { "Delete permanently" } else { "Soft-delete" }, page.to_subject(subject));
+    let form = html! {
+        (hidden("subject", subject))
+        @if let Some(version) = version { (hidden("version", &version)) }
+        // A form that is sent twice must not take the second step.
+        (hidden("permanent", &is_permanent))
+        p {
+            "To confirm, type "
+            code.exact { (subject.to_string()) }
+        }
+        (text_field("Name of the subject", "confirmation", ""))
+        div.actions {
+            button.danger { (title) }
+            a.button.quiet href=(back) { "Cancel" }
+        }
+    };
+    Ok(page.show_with(error.as_ref(), title, &html! {
+        div.card.narrow {
+            p.lead {
+                @if let Some(version) = version { "This deletes " (links::version(page, subject, version)) " of " } @else {
+                    "This deletes all versions of "
+                }
+                (links::subject(page, subject))
+                "."
+            }
+            @if is_permanent {
+                p.notice.bad {
+                    "This cannot be undone. Records that carry an id which no other version has can no longer be read."
+                    @if version.is_none() { " The settings of the subject are removed, too." }
+                }
+            } @else {
+                p {
+                    "Consumers can still read old records by id. "
+                    "You can restore what is soft-deleted, or then delete it permanently."
+                }
+            }
+            (post(page, PageName::Delete, &form))
+        }
+    }))
+}
+
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    match delete(page).await {
+        Err(error) => show(page, Some(error.for_form()?)).await,
+        deleted => deleted,
+    }
+}
+
+async fn delete(page: &Page<'_>) -> Answer {
+    let (subject, version) = (page.fields.subject()?, page.fields.number("version")?);
+    if page.fields.text("confirmation") != subject.to_string() {
+        return Err(PageError::invalid("Nothing was deleted: what you have typed is not the name of the subject."));
+    }
+    let is_permanent = page.fields.flag("permanent");
+    let route =
+        version.map_or_else(|| route("/subjects", &subject, ""), |version| version_route(&subject, version, ""));
+    page.api.change(Method::DELETE, route.flag("permanent", is_permanent), None).await?;
+    Ok(match (is_permanent, version) {
+        (false, _) => Done::Deleted.at(page.to_subject(&subject)),
+        (true, Some(_)) => Done::DeletedPermanently.at(page.to_subject(&subject)),
+        (true, None) => Done::DeletedPermanently.at(page.to(PageName::Subjects).within(subject.context())),
+    })
+}

@@ -1,0 +1,125 @@
+//! Drafts: their list on the page of a subject, and the page that approves or discards one (`docs/DRAFTS.md`).
+
+use super::difference;
+use super::register::Registered;
+use crate::address::{Address, PageName};
+use crate::api::answers::{Content, Draft};
+use crate::api::{found, route};
+use crate::error::PageError;
+use crate::html::controls::{hidden, post};
+use crate::html::notice::{Done, part};
+use crate::html::time::instant;
+use crate::html::{code, links};
+use crate::page::{Answer, Page};
+use http::Method;
+use maud::{Markup, html};
+use registrar_access::{Action, Resource};
+use registrar_formats::Strictness;
+use registrar_model::Subject;
+use serde_json::json;
+
+fn route_of(subject: &Subject, number: u64, after: &str) -> Address {
+    route("/subjects", subject, &format!("/drafts/{number}{after}"))
+}
+
+fn line(page: &Page<'_>, subject: &Subject, draft: &Draft) -> Markup {
+    html! {
+        a href=(page.to(PageName::Draft).with("subject", subject).with("draft", draft.number)) {
+            "Draft "
+            (draft.number)
+            @if let Some(ts) = draft.ts { " of " (instant(ts)) }
+        }
+        " by "
+        (links::author(draft.created_by.as_deref()))
+    }
+}
+
+/// Empty if the subject has no drafts.
+pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, PageError> {
+    let drafts: Vec<Draft> = found(page.api.get(route("/subjects", subject, "/drafts")).await)?.unwrap_or_default();
+    Ok(html! {
+        @if !drafts.is_empty() {
+            h2 { "Drafts" }
+            @for draft in &drafts {
+                p { (line(page, subject, draft)) }
+            }
+        }
+    })
+}
+
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+    let (subject, number) = (page.fields.subject()?, page.fields.needed("draft")?);
+    let draft: Draft = page.api.get(route_of(&subject, number, "")).await?;
+    let content = draft.content.as_ref().ok_or_else(|| PageError::unfit("The draft has no schema."))?;
+    let offers = |action| page.may_change(action, Resource::Subject(&subject));
+    let is_own = draft.created_by.is_some() && draft.created_by.as_deref() == page.principal();
+    let approves = offers(Action::ApproveDraft)
+        && offers(Action::RegisterSchema)
+        && (!is_own || page.visit.settings().self_approval);
+    let changes = part(changes(page, &subject, content).await)?;
+    let references =
+        content.references.iter().map(|one| json!({"name": one.name, "subject": one.subject, "version": one.version}));
+    let references = (!content.references.is_empty()).then(|| references.collect());
+    Ok(page.show_with(
+        error.as_ref(),
+        &format!("Draft for {subject}"),
+        &html! {
+            p { (line(page, &subject, &draft)) ", for " (links::subject(page, &subject)) "." }
+            div.actions {
+                ({
+                    post(
+                        page,
+                        PageName::Draft,
+                        &html! {
+                            (hidden("subject", & subject)) (hidden("draft", & number)) @ if
+                            approves { button name = "approve" value = "true" { "Approve" } }
+                            @ if offers(Action::ChangeDrafts) { button.danger { "Discard" } }
+                        },
+                    )
+                })
+            }
+            (changes)
+            h2 { "Text" }
+            (code::schema(content))
+            @for (label, value) in {
+                [
+                    ("References", &references),
+                    ("Metadata", &content.metadata),
+                    ("Rule set", &content.rule_set),
+                ]
+            } {
+                @if let Some(value) = value {
+                    h2 { (label) }
+                    (code::json(label, value))
+                }
+            }
+        },
+    ))
+}
+
+async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Result<Markup, PageError> {
+    let latest = found(page.api.summary(subject).await)?.and_then(|summary| summary.latest_version);
+    let Some(latest) = latest else { return Ok(Markup::default()) };
+    let schema = page.api.parsed(subject.context(), content, Strictness::Existing).await?;
+    let changes = difference::by_field(page, &page.api.version(subject, latest).await?, &schema).await?;
+    Ok(html! {
+        h2 { "Changes since " (links::version(page, subject, latest)) }
+        (changes)
+    })
+}
+
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    let (subject, number) = (page.fields.subject()?, page.fields.needed("draft")?);
+    let done = if page.fields.flag("approve") {
+        let approved = page.api.post::<Registered>(route_of(&subject, number, "/approve"), &json!({})).await;
+        let version = page.to(PageName::Version).with("subject", &subject);
+        approved.map(|registered| Done::Registered.at(version.with_some("version", registered.version)))
+    } else {
+        let discarded = page.api.change(Method::DELETE, route_of(&subject, number, ""), None).await;
+        discarded.map(|()| Done::Discarded.at(page.to_subject(&subject)))
+    };
+    match done {
+        Err(error) => show(page, Some(error.for_form()?)).await,
+        done => done,
+    }
+}

@@ -1,0 +1,121 @@
+//! A schema by its id or guid, and the versions that use it.
+
+use crate::address::{Address, PageName};
+use crate::api::answers::{Content, ContextId, NamedVersion};
+use crate::api::{Listed, found, route};
+use crate::error::PageError;
+use crate::html::controls::{cursor_pager, table, text_field};
+use crate::html::notice::part;
+use crate::html::{code, command, links};
+use crate::page::{Answer, Page};
+use maud::{Markup, html};
+use registrar_model::{ContextName, Guid, Subject};
+
+const USERS: usize = 50;
+
+pub(crate) async fn show(page: &Page<'_>) -> Answer {
+    let asked = page.fields.text("q").trim();
+    let result = match (asked.parse(), Guid::parse(asked)) {
+        _ if asked.is_empty() => Ok(None),
+        (Ok(id), _) => found(by_id(page, id).await),
+        (_, Some(guid)) => found(by_guid(page, guid).await),
+        _ => Err(PageError::invalid("Enter the number of an id, or a guid with its hyphens.")),
+    };
+    let what = if asked.is_empty() {
+        "Every record names its schema by an id or a guid."
+    } else {
+        "No schema has this id or guid here."
+    };
+    let next = html! {
+        "Ids are counted in each "
+        a href=(page.to(PageName::Contexts)) { "context" }
+        ". This lists schemas with their ids:"
+    };
+    let list =
+        Address::new("/schemas").with("subjectPrefix", Subject::new(page.fields.context(), "")).with("limit", 10);
+    let result =
+        part(result.map(|found| {
+            found.unwrap_or_else(|| command::empty(what, &next, &command::curl(page, "GET", &list, None)))
+        }))?;
+    Ok(page.show(
+        "Look up an id or guid",
+        &html! {
+            form.filters role="search" action=(page.to(PageName::Lookup)) {
+                div.grow { (text_field("Id or guid", "q", asked)) }
+                ({
+                    text_field(
+                        "Context of the id",
+                        "context",
+                        page.fields.text("context"),
+                    )
+                })
+                button { "Look up" }
+            }
+            (result)
+        },
+    ))
+}
+
+/// The route of an id in a context.
+pub(crate) fn id_route(context: &ContextName, id: u32, after: &str) -> Address {
+    route("/schemas/ids", &id, after).with("subject", Subject::new(context.clone(), ""))
+}
+
+async fn by_id(page: &Page<'_>, id: u32) -> Result<Markup, PageError> {
+    let context = page.fields.context();
+    let content: Content = page.api.get(id_route(&context, id, "")).await?;
+    let list = id_route(&context, id, "/versions").flag("deleted", true).with("limit", USERS);
+    let Listed { items, next } = page.api.list::<NamedVersion>(list.with("cursor", page.fields.text("cursor"))).await?;
+    let row =
+        |user: &NamedVersion| [links::subject(page, &user.subject), links::version(page, &user.subject, user.version)];
+    Ok(html! {
+        h2 { "Versions with " (links::id(page, &context, id)) }
+        @if items.is_empty() {
+            p { "No subject that you may read uses it." }
+        } @else { ({
+            table(
+                "Versions with this id",
+                ["Subject", "Highest version"],
+                items.iter().map(row),
+            )
+        }) }
+        (cursor_pager(page, page.to_here(PageName::Lookup).with("q", id), next))
+        (text(page, &content).await)
+    })
+}
+
+async fn by_guid(page: &Page<'_>, guid: Guid) -> Result<Markup, PageError> {
+    let content: Content = page.api.get(route("/schemas/guids", &guid, "")).await?;
+    let ids: Vec<ContextId> = page.api.get(route("/schemas/guids", &guid, "/ids")).await?;
+    let row = |one: &ContextId| {
+        let context = ContextName::parse_lenient(&one.context)?;
+        let name = if context.is_default() { "Default" } else { context.as_str() };
+        Some([
+            html! {
+                a href=(page.to(PageName::Subjects).within(&context)) {
+                    bdi { (name) }
+                }
+            },
+            links::id(page, &context, one.id),
+        ])
+    };
+    Ok(html! {
+        h2 { "Ids of this guid" }
+        (table("Ids of this guid", ["Context", "Schema"], ids.iter().filter_map(row)))
+        (text(page, &content).await)
+    })
+}
+
+async fn text(page: &Page<'_>, content: &Content) -> Markup {
+    page.visit.admit(content.schema.len()).await;
+    html! {
+        h2 { (links::language(content.schema_type)) }
+        @if let Some(guid) = &content.guid {
+            p {
+                "Guid "
+                a href=(page.to_here(PageName::Lookup).with("q", guid)) { (guid) }
+            }
+        }
+        (code::schema(content))
+    }
+}

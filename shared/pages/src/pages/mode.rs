@@ -1,0 +1,57 @@
+//! The mode of a scope, which is a part of the page of settings.
+
+use super::{in_force, settings};
+use crate::address::PageName;
+use crate::api::permitted;
+use crate::error::PageError;
+use crate::html::controls::{hidden, post, select};
+use crate::page::{Answer, Page};
+use http::Method;
+use maud::{Markup, html};
+use registrar_access::{Action, Resource};
+use registrar_model::{Mode, Subject};
+use serde_json::{Value, json};
+
+fn mode_in(answer: &Value) -> Option<Mode> {
+    answer["mode"].as_str().and_then(Mode::parse)
+}
+
+/// False if the visitor may not read the mode.
+pub(crate) async fn is_read_only(page: &Page<'_>, scope: &Subject) -> Result<bool, PageError> {
+    let mode = permitted(in_force::value(page, "/mode", scope).await)?;
+    Ok(mode.as_ref().and_then(mode_in).is_some_and(Mode::is_read_only))
+}
+
+/// Empty if the visitor may not change the mode.
+pub(crate) async fn form(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
+    if !page.visit.settings().mode_mutability || !page.may_change(Action::UpdateMode, Resource::of_scope(scope)) {
+        return Ok(Markup::default());
+    }
+    let stored = in_force::stored(page, "/mode", scope).await?.as_ref().and_then(mode_in);
+    let modes = Mode::ALL.iter().filter(|mode| **mode != Mode::Forward || scope.context().is_global());
+    let modes = [("", "Not set")].into_iter().chain(modes.map(|mode| (mode.name(), mode.name())));
+    let form = html! {
+        (hidden("scope", scope))
+        div.filters {
+            (select("Mode", "mode", stored.map_or("", Mode::name), modes))
+            button { "Save the mode" }
+        }
+        p.muted {
+            "IMPORT lets clients choose ids and skips compatibility checks. Set here, it keeps all versions that exist."
+        }
+    };
+    Ok(html! {
+        h2 { "Mode at this level" }
+        (post(page, PageName::Mode, &form))
+    })
+}
+
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    let scope = settings::scope(page);
+    // Without `force`, IMPORT would delete soft-deleted versions permanently, and nobody would have confirmed that.
+    let route = in_force::route_of("/mode", &scope).flag("force", true);
+    match page.api.change(Method::PUT, route, Some(json!({ "mode": page.fields.given("mode") }))).await {
+        Ok(()) => Ok(settings::saved(page, &scope)),
+        Err(error) => settings::show(page, Some(error.for_form()?)).await,
+    }
+}

@@ -1,0 +1,143 @@
+//! A schema in the form that checks and registers.
+
+use crate::address::{Address, PageName};
+use crate::api::answers::{Content, references};
+use crate::error::PageError;
+use crate::html::code::pretty;
+use crate::html::controls::{check_box, hidden, hidden_context, select, text_area, text_field};
+use crate::html::links;
+use crate::page::Page;
+use maud::{Markup, html};
+use registrar_formats::json_text::indented;
+use registrar_model::SchemaType;
+use serde_json::{Value, json};
+
+/// The members of a registration that are entered as JSON, each with its label.
+const JSON_MEMBERS: [(&str, &str); 3] =
+    [("references", "References"), ("metadata", "Metadata"), ("ruleSet", "Rule set")];
+const EXTENSIONS: [(&str, SchemaType); 3] =
+    [(".avsc", SchemaType::Avro), (".proto", SchemaType::Protobuf), (".schema.json", SchemaType::Json)];
+
+/// The texts of the form.
+pub(crate) struct Posted {
+    pub(crate) schema_type: SchemaType,
+    pub(crate) schema: String,
+    /// Those of [`JSON_MEMBERS`].
+    members: [String; 3],
+    normalizes: bool,
+}
+
+impl Posted {
+    /// A file replaces the text area, and its name may tell the language. With the field `from`, the form begins as that version.
+    pub(crate) async fn read(page: &Page<'_>) -> Result<Self, PageError> {
+        let fields = &page.fields;
+        if let Some(version) = fields.number("from")? {
+            let content = page.api.through_alias().version(&fields.subject()?, version).await?.content;
+            let references = content
+                .references
+                .iter()
+                .map(|one| json!({"name": one.name, "subject": one.subject, "version": one.version}));
+            let references =
+                (!content.references.is_empty()).then(|| indented(&references.collect::<Value>().to_string()));
+            // A new version takes over metadata and rules by itself.
+            let members = [references.unwrap_or_default(), String::new(), String::new()];
+            return Ok(Self { schema_type: content.schema_type, schema: pretty(&content), members, normalizes: false });
+        }
+        let by_name = EXTENSIONS.into_iter().find(|(end, _)| fields.text("filename").ends_with(end));
+        Ok(Self {
+            schema_type: by_name
+                .map(|(_, one)| one)
+                .or(SchemaType::parse(fields.text("language")))
+                .unwrap_or(SchemaType::Avro),
+            schema: fields.given("file").unwrap_or(fields.text("schema")).to_owned(),
+            members: JSON_MEMBERS.map(|(name, _)| fields.text(name).to_owned()),
+            normalizes: fields.flag("normalize"),
+        })
+    }
+
+    /// The body of a registration.
+    pub(crate) fn body(&self, page: &Page<'_>) -> Result<Value, PageError> {
+        if self.schema.trim().is_empty() {
+            return Err(PageError::invalid("Paste a schema, or choose a file."));
+        }
+        let mut body = json!({ "schemaType": self.schema_type.name(), "schema": self.schema });
+        for ((name, label), text) in JSON_MEMBERS.iter().zip(&self.members).filter(|(_, text)| !text.trim().is_empty())
+        {
+            body[name] = page.json(label, text)?;
+        }
+        Ok(body)
+    }
+
+    pub(crate) fn content(&self, page: &Page<'_>) -> Result<Content, PageError> {
+        let listed = self.body(page)?.get_mut("references").map(Value::take).filter(|list| !list.is_null());
+        let references = listed.map(references).transpose();
+        Ok(Content {
+            schema_type: self.schema_type,
+            schema: self.schema.clone(),
+            references: references
+                .map_err(|error| PageError::invalid(format!("References: {error}.")))?
+                .unwrap_or_default(),
+            metadata: None,
+            rule_set: None,
+            guid: None,
+        })
+    }
+
+    /// Adds the parameter of a route that the form sets.
+    pub(crate) fn at(&self, route: Address) -> Address {
+        route.flag("normalize", self.normalizes)
+    }
+
+    /// The address that checks the same schema.
+    pub(crate) fn address(&self, page: &Page<'_>) -> Address {
+        let address = page.to_here(PageName::Check).with("subject", page.fields.text("subject"));
+        let address = self.at(address).with("language", self.schema_type.name()).with("schema", &self.schema);
+        JSON_MEMBERS.iter().zip(&self.members).fold(address, |address, ((name, _), text)| address.with(name, text))
+    }
+
+    /// `buttons` follow that of the check, which is the first, so that Enter changes nothing.
+    pub(crate) fn form(&self, page: &Page<'_>, buttons: &Markup) -> Markup {
+        let languages = SchemaType::ALL.iter().map(|one| (one.name(), links::language(*one)));
+        html! {
+            form method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" data-drop {
+                (hidden("token", &page.token))
+                (hidden_context(page))
+                div.filters {
+                    div.grow { (text_field("Subject", "subject", page.fields.text("subject"))) }
+                    ({
+                        select(
+                            "Language",
+                            "language",
+                            self.schema_type.name(),
+                            languages,
+                        )
+                    })
+                }
+                (text_area("Schema", "schema", &self.schema, 16))
+                div.field {
+                    label for="file" { "Or choose or drop a file" }
+                    input #file type="file" name="file";
+                }
+                details open[
+                        self.normalizes
+                            || self.members.iter().any(|text| !text.is_empty())
+                    ] {
+                    summary { "References, metadata and rules" }
+                    p.muted {
+                        "As JSON, as in the API. References are "
+                        code { r#"[{"name": "…", "subject": "…", "version": 1}]"# }
+                        "."
+                    }
+                    @for ((name, label), text) in JSON_MEMBERS.iter().zip(&self.members) {
+                        (text_area(label, name, text, 4))
+                    }
+                    (check_box("Normalize", "normalize", self.normalizes))
+                }
+                div.actions {
+                    button.quiet { "Check" }
+                    (buttons)
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+//! The registration of the schema in the form of `check`.
+
+use super::posted::Posted;
+use super::{check, check_report};
+use crate::address::PageName;
+use crate::api::answers::Draft;
+use crate::api::route;
+use crate::html::notice::Done;
+use crate::page::{Answer, Page};
+use serde::Deserialize;
+
+/// `RegisterSchemaResponse`
+#[derive(Deserialize)]
+pub(crate) struct Registered {
+    pub(crate) version: Option<u32>,
+}
+
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    let posted = Posted::read(page).await?;
+    let error = match store(page, &posted).await {
+        Err(error) => error.for_form()?,
+        stored => return stored,
+    };
+    // The refusal is shown in any case. The report only adds to it.
+    let report = check_report::of(page, &posted).await.ok().filter(|_| error.code.is_some() && !error.is_denial());
+    check::with_form(page, &posted, Some(&error), &report.unwrap_or_default()).await
+}
+
+async fn store(page: &Page<'_>, posted: &Posted) -> Answer {
+    let (subject, body) = (page.fields.subject()?, posted.body(page)?);
+    if page.fields.flag("draft") {
+        let draft: Draft = page.api.through_alias().post(route("/subjects", &subject, "/drafts"), &body).await?;
+        return Ok(
+            Done::Proposed.at(page.to(PageName::Draft).with("subject", &draft.subject).with("draft", draft.number))
+        );
+    }
+    let registered: Registered =
+        page.api.through_alias().post(posted.at(route("/subjects", &subject, "/versions")), &body).await?;
+    Ok(Done::Registered
+        .at(page.to(PageName::Version).with("subject", &subject).with_some("version", registered.version)))
+}

@@ -1,0 +1,202 @@
+//! The references and referrers of a version, which are a view of its page.
+
+use crate::address::Address;
+use crate::api::answers::{NamedVersion, StoredVersion};
+use crate::api::references::Target;
+use crate::api::{Listed, found, permitted, route, side_by_side, version_route};
+use crate::error::PageError;
+use crate::html::controls::{cursor_pager, table};
+use crate::html::graph::{self, Node};
+use crate::html::{command, links};
+use crate::page::Page;
+use maud::{Markup, html};
+use registrar_model::{ContextName, Subject};
+use serde_json::json;
+
+/// Referring schemas on one page.
+const REFERRERS: usize = 10;
+/// Subjects that are listed for one of them. Its id leads to all.
+const USERS: usize = 5;
+/// Boxes on each side of the picture.
+const PICTURED: usize = 24;
+/// Contexts in which the id of a referrer is looked for.
+const CONTEXTS: usize = 20;
+
+/// A schema that refers to the version.
+struct Referrer {
+    id: u32,
+    /// `None` if it was not found.
+    context: Option<ContextName>,
+    users: Listed<NamedVersion>,
+}
+
+pub(crate) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {
+    let (subject, number) = (&stored.subject, stored.version);
+    let targets = page.api.closure(subject.context(), &stored.content).await?.targets;
+    let list = version_route(subject, number, "/referencedby").flag("deleted", stored.deleted).with("limit", REFERRERS);
+    let ids = found(page.api.list::<u32>(list.with("cursor", page.fields.text("cursor"))).await)?;
+    let Listed { items: mut ids, next } = ids.unwrap_or(Listed { items: Vec::new(), next: None });
+    ids.sort_unstable();
+    let referrers =
+        side_by_side(ids.chunk_by(PartialEq::eq).map(|same| referrers(page, stored, same)).collect()).await?;
+    let referrers: Vec<_> = referrers.into_iter().flatten().collect();
+    if targets.is_empty() && referrers.is_empty() && next.is_none() {
+        return Ok(unrelated(page, stored));
+    }
+    let users: Vec<_> = referrers.iter().flat_map(|referrer| &referrer.users.items).collect();
+    Ok(html! {
+        (picture(page, stored, &users, &targets))
+        @if users.len().max(targets.len()) > PICTURED {
+            p.muted { "The picture has only the first entries of these lists." }
+        }
+        h2 { "References" }
+        @if targets.is_empty() {
+            p { "This version refers to no other." }
+        } @else {
+            ({
+                table(
+                    "References",
+                    ["Name", "Target", "Used by"],
+                    targets.iter().map(|one| target_row(page, one, &targets)),
+                )
+            })
+        }
+        h2 { "Referrers" }
+        @if referrers.is_empty() {
+            p { "No live schema that you may read refers to this version." }
+        } @else { ({
+            table(
+                "Referrers",
+                ["Schema", "Versions"],
+                referrers.iter().map(|one| referrer_row(page, one)),
+            )
+        }) }
+        ({
+            cursor_pager(
+                page,
+                page.to_version(subject, number).with("view", "references"),
+                next,
+            )
+        })
+    })
+}
+
+/// The list of referrers names no contexts, and has an id once for each context in which it refers. So the id is looked for in
+/// one context after another, beginning with that of the version.
+async fn referrers(page: &Page<'_>, stored: &StoredVersion, same: &[u32]) -> Result<Vec<Referrer>, PageError> {
+    let (id, own) = (same[0], stored.subject.context());
+    let mut referrers = Vec::from_iter(referrer_in(page, stored, id, own.clone()).await?);
+    if referrers.len() < same.len() {
+        let names: Vec<String> = page.api.get(Address::new("/contexts").with("limit", CONTEXTS)).await?;
+        for context in names.iter().filter_map(|name| ContextName::parse(name)).filter(|context| context != own) {
+            referrers.extend(referrer_in(page, stored, id, context).await?);
+            if referrers.len() == same.len() {
+                break;
+            }
+        }
+    }
+    referrers.resize_with(same.len(), || Referrer {
+        id,
+        context: None,
+        users: Listed { items: Vec::new(), next: None },
+    });
+    Ok(referrers)
+}
+
+/// `None` unless the schema of this id in this context refers to the version.
+async fn referrer_in(
+    page: &Page<'_>,
+    stored: &StoredVersion,
+    id: u32,
+    context: ContextName,
+) -> Result<Option<Referrer>, PageError> {
+    let list = route("/schemas/ids", &id, "/versions").with("subject", Subject::new(context.clone(), ""));
+    let users = page.api.list::<NamedVersion>(list.flag("deleted", stored.deleted).with("limit", USERS)).await;
+    let Some(users) = permitted(found(users))?.flatten() else { return Ok(None) };
+    let Some(first) = users.items.first() else { return Ok(None) };
+    let first = found(page.api.version(&first.subject, first.version).await)?;
+    let mut references = first.iter().flat_map(|first| &first.content.references);
+    let refers =
+        references.any(|one| one.target(&context) == stored.subject && one.version.unsigned_abs() == stored.version);
+    Ok(refers.then_some(Referrer { id, context: Some(context), users }))
+}
+
+fn picture(page: &Page<'_>, stored: &StoredVersion, users: &[&NamedVersion], targets: &[Target]) -> Markup {
+    let node = |subject: &Subject, version, column| Node {
+        name: subject.to_string(),
+        version,
+        address: Some(page.to_version(subject, version).with("view", "references")),
+        column,
+        is_centre: false,
+    };
+    let mut nodes =
+        vec![Node { is_centre: true, ..node(&stored.subject, stored.version, usize::from(!users.is_empty())) }];
+    let mut arrows = Vec::new();
+    for target in targets.iter().take(PICTURED) {
+        let from = target.referrer.map_or(0, |at| at + 1);
+        let shown = node(&target.subject, target.version, nodes[from].column + 1);
+        arrows.push((from, nodes.len()));
+        nodes.push(Node { address: shown.address.filter(|_| target.is_readable), ..shown });
+    }
+    for user in users.iter().take(PICTURED) {
+        arrows.push((nodes.len(), 0));
+        nodes.push(node(&user.subject, user.version, 0));
+    }
+    graph::of(&nodes, &arrows)
+}
+
+fn target_row(page: &Page<'_>, target: &Target, all: &[Target]) -> [Markup; 3] {
+    [
+        html! {
+            code { (target.name) }
+        },
+        html! {
+            @if target.is_readable {
+                (links::subject(page, &target.subject))
+                ", "
+                (links::version(page, &target.subject, target.version))
+            } @else {
+                bdi { (target.subject.to_string()) }
+                span.muted { ", which you may not read" }
+            }
+        },
+        html! {
+            @if let Some(at) = target.referrer { (links::subject(page, &all[at].subject)) } @else { "this version" }
+        },
+    ]
+}
+
+fn referrer_row(page: &Page<'_>, referrer: &Referrer) -> [Markup; 2] {
+    let Some(context) = &referrer.context else {
+        let why = html! {
+            span.muted { "It is of another context. Choose that context to look it up." }
+        };
+        return [links::id(page, &ContextName::default_context(), referrer.id), why];
+    };
+    let users = html! {
+        @for user in &referrer.users.items {
+            p { (links::subject(page, &user.subject)) ", " (links::version(page, &user.subject, user.version)) }
+        }
+        @if referrer.users.next.is_some() {
+            p { "and more with " (links::id(page, context, referrer.id)) }
+        }
+    };
+    [links::id(page, context, referrer.id), users]
+}
+
+fn unrelated(page: &Page<'_>, stored: &StoredVersion) -> Markup {
+    let body = json!({
+        "schemaType": stored.content.schema_type.name(),
+        "schema": "TEXT",
+        "references": [{ "name": "NAME", "subject": stored.subject.name(), "version": stored.version }],
+    });
+    let referrer = route("/subjects", &Subject::new(stored.subject.context().clone(), "referrer-value"), "/versions");
+    let next = html! {
+        "To use it in another schema, put in that schema's TEXT, and the NAME by which it uses this one:"
+    };
+    command::empty(
+        "This version has no references and no referrers.",
+        &next,
+        &command::curl(page, "POST", &referrer, Some(&body.to_string())),
+    )
+}

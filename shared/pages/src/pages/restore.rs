@@ -1,0 +1,87 @@
+//! The undelete of soft-deleted versions (`docs/STATES.md`).
+
+use crate::address::PageName;
+use crate::api::{route, version_route};
+use crate::error::PageError;
+use crate::html::controls::{hidden, post};
+use crate::html::notice::Done;
+use crate::html::{command, links};
+use crate::page::{Answer, Page};
+use http::Method;
+use maud::html;
+use registrar_access::Action;
+
+/// Versions in one form, the lowest first. Each is a change of its own.
+const AT_A_TIME: usize = 100;
+
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+    let summary = page.api.summary(&page.fields.subject()?).await?;
+    let (subject, only) = (&summary.subject, page.fields.number::<u32>("version")?);
+    page.demand(Action::UndeleteVersion, subject)?;
+    let mut deleted = summary.deleted_versions.clone();
+    deleted.retain(|version| only.is_none_or(|only| only == *version));
+    let title = format!("Restore {subject}");
+    if deleted.is_empty() {
+        let list =
+            command::curl(page, "GET", &route("/subjects", subject, "/versions").flag("deletedOnly", true), None);
+        let next = html! {
+            "Go back to "
+            (links::subject(page, subject))
+            ", or list its soft-deleted versions:"
+        };
+        return Ok(page.show_with(
+            error.as_ref(),
+            &title,
+            &command::empty("There is nothing to restore.", &next, &list),
+        ));
+    }
+    let form = html! {
+        (hidden("subject", subject))
+        fieldset {
+            legend { "Soft-deleted versions" }
+            @for version in deleted.iter().take(AT_A_TIME) {
+                div.choice {
+                    input
+                        type="checkbox"
+                        name="restored"
+                        value=(version)
+                        checked
+                        aria-label={ "Restore version " (version) };
+                    (links::version(page, subject, *version))
+                }
+            }
+        }
+        @if deleted.len() > AT_A_TIME {
+            p.muted { "The higher versions are offered once these are restored." }
+        }
+        div.actions {
+            button { "Restore" }
+            a.button.quiet href=(page.to_subject(subject)) { "Cancel" }
+        }
+    };
+    Ok(page.show_with(error.as_ref(), &title, &html! {
+        div.card.narrow {
+            p {
+                "A version keeps its number and id. It must be compatible with the live versions, by the level in force now."
+            }
+            (post(page, PageName::Restore, &form))
+        }
+    }))
+}
+
+/// Ends at the first refusal. The form is then shown again, with the versions that are left.
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    let subject = page.fields.subject()?;
+    let versions: Result<Vec<u32>, _> = page.fields.all("restored").map(str::parse).collect();
+    let Some(versions) = versions.ok().filter(|versions| !versions.is_empty()) else {
+        return show(page, Some(PageError::invalid("Choose at least one version."))).await;
+    };
+    for (done, &version) in versions.iter().enumerate() {
+        if let Err(error) = page.api.change(Method::POST, version_route(&subject, version, "/undelete"), None).await {
+            let before = if done == 0 { "" } else { " The chosen versions before it are restored." };
+            let message = format!("Version {version} is not restored.{before} {}", error.message);
+            return show(page, Some(PageError { message, ..error }.for_form()?)).await;
+        }
+    }
+    Ok(Done::Restored.at(page.to_subject(&subject)))
+}

@@ -1,0 +1,187 @@
+//! The configuration of a subject, a context, the top level or all contexts.
+
+use super::in_force::{self, MEMBERS, MemberKind};
+use super::mode;
+use crate::address::{Address, PageName};
+use crate::api::permitted;
+use crate::error::PageError;
+use crate::html::controls::{hidden, post, select, table, text_area, text_field};
+use crate::html::notice::{Done, badge};
+use crate::html::{command, links};
+use crate::page::{Answer, Page};
+use bytes::Bytes;
+use http::{Method, Response, StatusCode};
+use maud::{Markup, html};
+use registrar_access::{Action, Resource};
+use registrar_formats::json_text::indented;
+use registrar_model::{Level, Policy, Subject};
+use serde_json::{Map, Value};
+use xxhash_rust::xxh3::xxh3_64;
+
+/// The field `scope`, or else the visitor's context.
+pub(crate) fn scope(page: &Page<'_>) -> Subject {
+    page.fields.given("scope").map_or_else(|| Subject::new(page.fields.context(), ""), Subject::parse)
+}
+
+pub(crate) fn saved(page: &Page<'_>, scope: &Subject) -> Response<Bytes> {
+    Done::Saved.at(page.to(PageName::Settings).with("scope", scope))
+}
+
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+    let scope = scope(page);
+    let (in_force, stored) = (in_force::of(page, &scope).await?, in_force::stored(page, "/config", &scope).await?);
+    let is_read_only = mode::is_read_only(page, &scope).await?;
+    let may_change = page.may_change(Action::UpdateConfig, Resource::of_scope(&scope));
+    let rules = if scope.to_string().is_empty() { permitted(content_rules(page).await)? } else { None };
+    let is_repeated =
+        error.is_some() && page.name == PageName::Settings && page.fields.text("shown") == digest(stored.as_ref());
+    let mut levels = in_force::levels(&scope);
+    levels.extend((!levels.contains(&Subject::parse(""))).then(|| Subject::parse("")));
+    Ok(page.show_with(
+        error.as_ref(),
+        &format!("Settings of {}", links::scope_name(&scope)),
+        &html! {
+            p {
+                @if !scope.is_context() { "Back to " (links::subject(page, &scope)) ". " }
+                "Other levels: "
+                @for (at, level) in levels.iter().skip(1).enumerate() {
+                    @if at > 0 { ", " }
+                    (links::scope(page, level))
+                }
+                "."
+            }
+            h2 { "In force" }
+            (in_force)
+            (mode::form(page, &scope).await?)
+            @if may_change {
+                h2 { "Configuration at this level" }
+                @if is_read_only {
+                    p.notice { "The mode is read-only, so the configuration cannot be changed." }
+                } @else { (form(page, &scope, stored.as_ref(), is_repeated)) }
+            }
+            @if let Some(rules) = rules {
+                h2 { "Content rules" }
+                (rules)
+            }
+        },
+    ))
+}
+
+/// Tells which configuration a form has shown, so that saving it does not undo the change of somebody else.
+fn digest(stored: Option<&Value>) -> String {
+    stored.map(|stored| format!("{:x}", xxh3_64(stored.to_string().as_bytes()))).unwrap_or_default()
+}
+
+/// With `is_repeated` it has what the visitor has entered.
+fn form(page: &Page<'_>, scope: &Subject, stored: Option<&Value>, is_repeated: bool) -> Markup {
+    let control = |&(name, label, kind): &(&str, &str, MemberKind)| {
+        let text = match stored.and_then(|stored| stored.get(name)) {
+            _ if is_repeated => page.fields.text(name).to_owned(),
+            Some(Value::String(text)) => text.clone(),
+            Some(value) => indented(&value.to_string()).trim_end().to_owned(),
+            None => String::new(),
+        };
+        let choice = |names: Vec<&'static str>| {
+            select(label, name, &text, [("", "Not set")].into_iter().chain(names.into_iter().map(|name| (name, name))))
+        };
+        match kind {
+            MemberKind::Level => choice(Level::ALL.iter().map(|level| level.name()).collect()),
+            MemberKind::Policy => choice(Policy::ALL.iter().map(|policy| policy.name()).collect()),
+            MemberKind::Switch => choice(vec!["true", "false"]),
+            MemberKind::Alias if scope.is_context() => hidden(name, &text),
+            MemberKind::Group | MemberKind::Alias => text_field(label, name, &text),
+            MemberKind::Json => text_area(label, name, &text, 4),
+        }
+    };
+    let (long, short): (Vec<_>, Vec<_>) = MEMBERS.iter().partition(|(.., kind)| *kind == MemberKind::Json);
+    post(
+        page,
+        PageName::Settings,
+        &html! {
+            (hidden("scope", scope))
+            (hidden("shown", &digest(stored)))
+            p.muted {
+                "The nearest configuration counts as a whole. "
+                "If it sets no level, the server's default holds, not the level above. "
+                "With nothing set, this level has no configuration."
+            }
+            div.fields {
+                @for member in short { (control(member)) }
+            }
+            details open[is_repeated] {
+                summary { "Metadata and rule sets, as JSON" }
+                @for member in long { (control(member)) }
+            }
+            div.actions {
+                button { "Save the configuration" }
+            }
+        },
+    )
+}
+
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    let scope = scope(page);
+    match store(page, &scope).await {
+        Ok(()) => Ok(saved(page, &scope)),
+        Err(error) => show(page, Some(error.for_form()?)).await,
+    }
+}
+
+/// Sends only the members that differ: setting an alias needs a right on its target.
+async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
+    let stored = in_force::stored(page, "/config", scope).await?;
+    if page.fields.text("shown") != digest(stored.as_ref()) {
+        let message = "Somebody has changed this configuration since you opened the page. \
+                       Nothing was saved; this is the new one.";
+        return Err(PageError::new(StatusCode::CONFLICT, message));
+    }
+    let (mut update, mut is_empty) = (Map::new(), true);
+    for (name, label, kind) in MEMBERS {
+        let value = match (page.fields.text(name), kind) {
+            (text, _) if text.trim().is_empty() => Value::Null,
+            (text, MemberKind::Switch | MemberKind::Json) => page.json(label, text)?,
+            (text, _) => text.into(),
+        };
+        is_empty &= value.is_null();
+        if value != *stored.as_ref().map_or(&Value::Null, |stored| &stored[name]) {
+            update.insert(if kind == MemberKind::Level { "compatibility" } else { name }.to_owned(), value);
+        }
+    }
+    let route = in_force::route_of("/config", scope);
+    match (is_empty, stored) {
+        // An empty configuration would hide those above it.
+        (true, Some(_)) => page.api.change(Method::DELETE, route, None).await,
+        (true, None) => Ok(()),
+        (false, _) => page.api.change(Method::PUT, route, Some(update.into())).await,
+    }
+}
+
+async fn content_rules(page: &Page<'_>) -> Result<Markup, PageError> {
+    let route = Address::new("/config/validation/rules");
+    let rules: Vec<Value> = page.api.get(route.clone()).await?;
+    if rules.is_empty() {
+        let presets = command::curl(page, "GET", &Address::new("/config/validation/presets"), None);
+        let next = html! {
+            "A rule refuses schemas by their content, or warns. This lists the ready ones:"
+        };
+        return Ok(command::empty("There are no content rules.", &next, &presets));
+    }
+    let row = |rule: &Value| {
+        let text = |name: &str| rule[name].as_str().unwrap_or_default();
+        [
+            html! {
+                code { (text("name")) }
+            },
+            html! {
+                (badge(text("level")))
+                @if rule["active"] == false { " " (badge("off")) }
+            },
+            html! {
+                (text("rule_type"))
+                " "
+                code { (text("config")) }
+            },
+        ]
+    };
+    Ok(table("Content rules", ["Name", "Level", "Rule"], rules.iter().map(row)))
+}

@@ -1,0 +1,115 @@
+//! Signing in with a key, and signing out.
+
+use crate::address::{Address, PageName};
+use crate::error::PageError;
+use crate::html::code;
+use crate::html::controls::{hidden, post};
+use crate::html::notice::Done;
+use crate::page::{Answer, Page};
+use crate::response::redirect;
+use crate::session::{Cookie, Session};
+use bytes::Bytes;
+use http::header::SET_COOKIE;
+use http::{Method, Response, StatusCode};
+use maud::html;
+use registrar_http::{Delay, Visitor};
+
+/// The address of this page, which leads back to the one that the visitor has asked for.
+pub(crate) fn address(page: &Page<'_>) -> Address {
+    let (request, name) = (page.visit.request(), <&str>::from(page.name));
+    let asked = request.uri.query().map_or_else(|| name.to_owned(), |query| format!("{name}?{query}"));
+    page.to(PageName::SignIn).with_some("next", (request.method != Method::POST).then_some(asked))
+}
+
+/// Sends a visitor here who needs to sign in first.
+pub(crate) fn first(page: &Page<'_>) -> Response<Bytes> {
+    redirect(&address(page))
+}
+
+/// The address to go on with. `next` is the name of a page with its query, so it cannot lead to another site.
+pub(crate) fn destination(page: &Page<'_>, next: &str) -> String {
+    let name = next.split('?').next().and_then(|name| name.parse().ok());
+    let is_door = matches!(name, Some(PageName::SignIn | PageName::Authorize | PageName::Callback));
+    if name.is_some() && !is_door && next.bytes().all(|byte| byte.is_ascii_graphic()) {
+        format!("{}/{next}", page.site.root)
+    } else {
+        page.to(PageName::Subjects).to_string()
+    }
+}
+
+pub(crate) fn show(page: &Page<'_>, error: Option<&PageError>) -> Response<Bytes> {
+    let (gate, next) = (&page.visit.options().gate, page.fields.text("next"));
+    if gate.is_open() {
+        return redirect(&destination(page, next));
+    }
+    let issuers = gate.issuers.iter().flat_map(|issuers| issuers.sign_in_names());
+    let authorize = page.to(PageName::Authorize).with("next", next);
+    let form = html! {
+        (hidden("next", &next))
+        div.field {
+            label for="key" { "Key id" }
+            input #key type="text" name="key" autocomplete="username" autocapitalize="none" spellcheck="false";
+        }
+        div.field {
+            label for="secret" { "Secret" }
+            input
+                #secret
+                type="password"
+                name="secret"
+                autocomplete="current-password"
+                required
+                aria-describedby="whole";
+        }
+        p #whole.muted {
+            "A key is "
+            code { "rk_ID_SECRET" }
+            ". You can also paste all of it as the secret."
+        }
+        button { "Sign in" }
+    };
+    page.show_with(
+        error,
+        "Sign in",
+        &html! {
+            div.card.narrow {
+                @for name in issuers {
+                    p {
+                        a.button href=(authorize.clone().with("issuer", name)) { "Sign in with " (name) }
+                    }
+                }
+                (post(page, PageName::SignIn, &form))
+            }
+            p { "An administrator makes a key for you with this command:" }
+            ({
+                code::plain(
+                    "Command",
+                    "registrar keys create --principal NAME --role viewer",
+                )
+            })
+        },
+    )
+}
+
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    let refused = match page.visit.sign_in(page.fields.text("key").trim(), page.fields.text("secret").trim()).await {
+        Ok(visitor) => return begin_session(page, visitor, redirect(&destination(page, page.fields.text("next")))),
+        Err(refused) if refused.status() == StatusCode::UNAUTHORIZED => refused,
+        Err(refused) => return Err(PageError::of(&refused)),
+    };
+    let mut response = show(page, Some(&PageError::forbidden("The key is wrong, has expired or is revoked.")));
+    if let Some(&delay) = refused.extensions().get::<Delay>() {
+        response.extensions_mut().insert(delay);
+    }
+    Ok(response)
+}
+
+pub(crate) fn sign_out(page: &Page<'_>) -> Answer {
+    begin_session(page, Visitor::Anonymous, Done::SignedOut.at(page.to(PageName::SignIn)))
+}
+
+/// The browser gets a new session, to which no earlier token belongs. No server remembers sessions, so a copy of the old cookie
+/// stays valid until its end (`docs/UI.md`, "Sessions").
+pub(crate) fn begin_session(page: &Page<'_>, visitor: Visitor, mut response: Response<Bytes>) -> Answer {
+    response.headers_mut().append(SET_COOKIE, page.signer.write(Cookie::Session, &Session::new(visitor)?)?);
+    Ok(response)
+}

@@ -1,0 +1,158 @@
+//! The way of a request: site, session, origin and token, the gate, and then its page.
+
+use crate::address::PageName;
+use crate::api::Api;
+use crate::error::PageError;
+use crate::fields::Fields;
+use crate::page::{Answer, Page};
+use crate::session::{Cookie, Session, Signer};
+use crate::site::Site;
+use crate::{assets, html, pages, response};
+use bytes::Bytes;
+use futures_util::future::{BoxFuture, FutureExt};
+use http::header::{ALLOW, ORIGIN, SET_COOKIE};
+use http::{HeaderValue, Method, Response, StatusCode};
+use registrar_http::{Visit, Visitor};
+
+pub(crate) async fn answer(visit: Visit<'_>, body: Bytes) -> Response<Bytes> {
+    routed(&visit, body).await.unwrap_or_else(|error| refusal(&visit, &error))
+}
+
+pub(crate) async fn visitor(visit: Visit<'_>) -> Visitor {
+    let Ok(site) = Site::of(&visit) else { return Visitor::Anonymous };
+    let Ok(signer) = Signer::of(&visit, &site).await else { return Visitor::Anonymous };
+    signer.read::<Session>(Cookie::Session, &visit.request().headers).map(|session| session.visitor).unwrap_or_default()
+}
+
+/// The page about an error, for a visitor of whom nothing is known.
+pub(crate) fn refusal(visit: &Visit<'_>, error: &PageError) -> Response<Bytes> {
+    let site = Site::of(visit).unwrap_or_else(|_| Site::without_origin(visit));
+    // A 401 would need a challenge, and the browser would ask for a password.
+    let ended = PageError::forbidden("Your session has ended. Sign in, and send the form again.");
+    let error = if error.status == StatusCode::UNAUTHORIZED { &ended } else { error };
+    let mut response = response::page(error.status, html::layout::of_refusal(&site, error));
+    if error.status == StatusCode::METHOD_NOT_ALLOWED {
+        response.headers_mut().insert(ALLOW, HeaderValue::from_static("GET, HEAD, POST"));
+    }
+    response
+}
+
+async fn routed(visit: &Visit<'_>, body: Bytes) -> Answer {
+    let (request, site) = (visit.request(), Site::of(visit)?);
+    if !matches!(request.method, Method::GET | Method::HEAD | Method::POST) {
+        return Err(PageError::new(StatusCode::METHOD_NOT_ALLOWED, "The pages take GET, HEAD and POST."));
+    }
+    let name = visit.path().trim_matches('/');
+    if name.is_empty() {
+        let context = Fields::of_query(request.uri.query().unwrap_or_default().as_bytes())?.context();
+        return Ok(response::redirect(&site.address(PageName::Subjects).within(&context)));
+    }
+    if let Some(asset) = name.strip_prefix("assets/").filter(|_| request.method != Method::POST) {
+        return assets::answer(asset, request.uri.query()).ok_or_else(no_page);
+    }
+    let name = name.parse().map_err(|_| no_page())?;
+    let signer = Signer::of(visit, &site).await?;
+    let session = signer.read(Cookie::Session, &request.headers);
+    if request.method == Method::POST {
+        check_origin(visit, &site)?;
+        let session = session.ok_or_else(|| PageError::new(StatusCode::UNAUTHORIZED, "no session"))?;
+        let fields = Fields::of_form(&request.headers, body).await?;
+        if !signer.is_token(&session, fields.text("token")) {
+            return Err(PageError::forbidden(
+                "The form is of another session. Load its page again, and send it again.",
+            ));
+        }
+        return in_session(name, visit, &site, &signer, &session, fields).await;
+    }
+    let fields = Fields::of_query(request.uri.query().unwrap_or_default().as_bytes())?;
+    if let Some(session) = session {
+        return in_session(name, visit, &site, &signer, &session, fields).await;
+    }
+    // Only GET begins a session. A POST of another site arrives without the cookie, and must not replace it.
+    let session = Session::new(Visitor::Anonymous)?;
+    let mut response = in_session(name, visit, &site, &signer, &session, fields).await?;
+    if name != PageName::Callback {
+        response.headers_mut().append(SET_COOKIE, signer.write(Cookie::Session, &session)?);
+    }
+    Ok(response)
+}
+
+fn no_page() -> PageError {
+    PageError::new(StatusCode::NOT_FOUND, "There is no page at this address.")
+}
+
+fn check_origin(visit: &Visit<'_>, site: &Site) -> Result<(), PageError> {
+    if visit.request().headers.get_all(ORIGIN).iter().eq([&site.origin]) {
+        return Ok(());
+    }
+    Err(PageError::forbidden(format!(
+        "Forms count only from pages of {}. They need HTTPS, or else localhost. Behind a proxy, set REGISTRAR_UI_URL.",
+        site.origin
+    )))
+}
+
+async fn in_session(
+    name: PageName,
+    visit: &Visit<'_>,
+    site: &Site,
+    signer: &Signer,
+    session: &Session,
+    fields: Fields,
+) -> Answer {
+    let standing = match visit.standing(&session.visitor).await {
+        Ok(standing) => Some(standing),
+        Err(answer) if answer.status() == StatusCode::UNAUTHORIZED => None,
+        Err(answer) => return Err(PageError::of(&answer)),
+    };
+    let (api, token) = (Api::new(visit, &session.visitor), signer.token(session));
+    let page = Page { name, visit, site, signer, api, standing, token, fields };
+    let is_post = visit.request().method == Method::POST;
+    let is_door = matches!(name, PageName::SignIn | PageName::SignOut | PageName::Authorize | PageName::Callback);
+    let answer = if page.standing.is_none() && !is_door {
+        Err(PageError::new(StatusCode::UNAUTHORIZED, "not signed in"))
+    } else {
+        handler(&page, is_post).ok_or_else(no_page)?.await
+    };
+    match answer {
+        Err(error) if error.status == StatusCode::UNAUTHORIZED && is_post => Err(error),
+        Err(error) if error.status == StatusCode::UNAUTHORIZED => Ok(pages::sign_in::first(&page)),
+        Err(error) => Ok(page.show_with(Some(&error), html::layout::title_of(&error), &html::layout::way_out(site))),
+        answer => answer,
+    }
+}
+
+fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, Answer>> {
+    Some(match (page.name, is_post) {
+        (PageName::Subjects, false) => pages::subjects::show(page).boxed(),
+        (PageName::Subject, false) => pages::subject::show(page).boxed(),
+        (PageName::Version, false) => pages::version::show(page).boxed(),
+        (PageName::Versions, false) => pages::versions::show(page).boxed(),
+        (PageName::Difference, false) => pages::difference::show(page).boxed(),
+        // These two change nothing. A long schema or message does not fit into an address, so they also take POST.
+        (PageName::Check, _) | (PageName::Register, false) => pages::check::show(page).boxed(),
+        (PageName::Decode, _) => pages::decode::show(page).boxed(),
+        (PageName::Register, true) => pages::register::change(page).boxed(),
+        (PageName::Draft, false) => pages::drafts::show(page, None).boxed(),
+        (PageName::Draft, true) => pages::drafts::change(page).boxed(),
+        (PageName::State, true) => pages::version::change(page).boxed(),
+        (PageName::Delete, false) => pages::delete::show(page, None).boxed(),
+        (PageName::Delete, true) => pages::delete::change(page).boxed(),
+        (PageName::Restore, false) => pages::restore::show(page, None).boxed(),
+        (PageName::Restore, true) => pages::restore::change(page).boxed(),
+        (PageName::Settings, false) => pages::settings::show(page, None).boxed(),
+        (PageName::Settings, true) => pages::settings::change(page).boxed(),
+        (PageName::Mode, true) => pages::mode::change(page).boxed(),
+        (PageName::Contexts, false) => pages::contexts::show(page, None).boxed(),
+        (PageName::Contexts, true) => pages::contexts::change(page).boxed(),
+        (PageName::Lookup, false) => pages::lookup::show(page).boxed(),
+        (PageName::Statistics, false) => pages::statistics::show(page).boxed(),
+        (PageName::Audit, false) => pages::audit::show(page).boxed(),
+        (PageName::Api, false) => pages::api::show(page).boxed(),
+        (PageName::SignIn, false) => async { Ok(pages::sign_in::show(page, None)) }.boxed(),
+        (PageName::SignIn, true) => pages::sign_in::change(page).boxed(),
+        (PageName::SignOut, true) => async { pages::sign_in::sign_out(page) }.boxed(),
+        (PageName::Authorize, false) => async { pages::issuer::authorize(page) }.boxed(),
+        (PageName::Callback, false) => pages::issuer::callback(page).boxed(),
+        _ => return None,
+    })
+}

@@ -1,0 +1,82 @@
+//! The session of a person whom an issuer has named. `shared/identity` tests the flow itself.
+
+use crate::site::{Browser, START, Site, between, header, words};
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use http::Response;
+use registrar_harness::{TestTable, over_every_table};
+use registrar_identity::Issuers;
+use ring::hmac;
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+over_every_table!(a_person_has_the_rights_of_the_grants_now, a_sign_in_belongs_to_one_browser_for_ten_minutes);
+
+const SECRET: &[u8] = &[7; 32];
+const URL: (&str, &str) = ("UI_URL", "https://registry.example/ui");
+
+/// The code is the nonce, so that the issuer needs no memory.
+fn with_issuer(site: &Site, groups: Value) -> Site {
+    let setting = json!([{"name": "corp", "issuer": "https://id.example", "audience": "api", "secretArn": "arn:a",
+        "signIn": {"clientId": "pages", "authorizationUrl": "https://id.example/auth", "tokenUrl": "https://id.example/token"}}]);
+    let issuers = Issuers::parse(&setting.to_string()).unwrap().with_exchange(Arc::new(move |request| {
+        let nonce = form_urlencoded::parse(request.body().as_bytes()).find(|(name, _)| name == "code").unwrap().1;
+        let claims = json!({"iss": "https://id.example", "aud": "pages", "sub": "bo", "groups": groups, "nonce": nonce,
+            "iat": START, "exp": START + 3_600});
+        let signed = [json!({"alg": "HS256"}), claims].map(|part| URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
+        let signature =
+            URL_SAFE_NO_PAD.encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, SECRET), signed.as_bytes()));
+        let body = json!({"id_token": format!("{signed}.{signature}")}).to_string();
+        Box::pin(async move { Ok(Response::new(body.into())) })
+    }));
+    issuers.set_secret("arn:a", SECRET).unwrap();
+    site.adjusted(&[URL], |settings| settings.http.gate.issuers = Some(Arc::new(issuers)))
+}
+
+/// Returns the page to which the issuer sends the browser back.
+async fn authorized(browser: &mut Browser) -> String {
+    let answer =
+        browser.send("GET /ui/authorize?issuer=corp&next=contexts", &[("host", "evil.example")], String::new()).await;
+    let address = header(&answer, "location");
+    assert_eq!(between(address, "redirect_uri=", "&"), Some("https%3A%2F%2Fregistry.example%2Fui%2Fcallback"));
+    format!(
+        "callback?code={}&state={}",
+        between(address, "nonce=", "&").unwrap(),
+        between(address, "state=", "&").unwrap()
+    )
+}
+
+async fn a_person_has_the_rights_of_the_grants_now(table: TestTable) {
+    let plain = Site::new(table).await;
+    let site = with_issuer(&plain, json!(["orders"]));
+    site.register("a", "int").await;
+    let mut browser = site.stranger();
+    let callback = authorized(&mut browser).await;
+    assert_eq!(header(&browser.get(&callback).await, "location"), "/ui/contexts");
+    assert_eq!(browser.get("subject?subject=a").await.status(), 403);
+    site.done("PUT /x/policy", json!({"grants": {"group:jwt:corp:orders": ["viewer"]}})).await;
+    let shown = browser.get("subject?subject=a").await;
+    assert!(shown.status() == 200 && words(shown.body()).contains("jwt:corp:bo"));
+    assert_eq!(browser.get(&callback).await.status(), 403, "the attempt has ended");
+    browser.service = plain.beside(&[URL]).service;
+    assert!(!browser.is_signed_in().await, "the issuer is gone");
+
+    let mut browser = with_issuer(&plain, (0..500).map(|number| format!("group-{number}")).collect()).stranger();
+    let callback = authorized(&mut browser).await;
+    assert!(browser.get(&callback).await.body().contains("name only the groups"));
+    assert!(!browser.is_signed_in().await);
+}
+
+async fn a_sign_in_belongs_to_one_browser_for_ten_minutes(table: TestTable) {
+    let site = with_issuer(&Site::new(table).await, json!([]));
+    let (mut own, mut other) = (site.stranger(), site.stranger());
+    let callback = authorized(&mut own).await;
+    assert_eq!(other.get(&callback).await.status(), 403);
+    authorized(&mut other).await;
+    assert_eq!(other.get(&callback).await.status(), 403);
+    assert_eq!(own.get("callback?error=access_denied").await.status(), 403);
+    site.clock.turn(599);
+    assert_eq!(own.clone().get(&callback).await.status(), 303);
+    site.clock.turn(1);
+    assert_eq!(own.get(&callback).await.status(), 403);
+}

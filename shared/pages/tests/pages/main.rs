@@ -1,0 +1,13 @@
+//! The pages, seen through the service and without a browser. `tests/browser` has the tests in Chromium.
+
+#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+mod answers;
+mod changes;
+mod hostile;
+mod issuer;
+mod rights;
+mod sessions;
+mod settings;
+mod site;
+mod verdicts;

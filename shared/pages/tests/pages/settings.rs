@@ -1,0 +1,68 @@
+//! Where a setting comes from.
+
+use crate::site::{Browser, NONE, Site, between, words};
+use registrar_harness::{TestTable, over_every_table};
+use serde_json::json;
+
+over_every_table!(the_source_of_a_setting_is_where_its_value_was_set, a_form_does_not_undo_what_it_has_not_shown);
+
+const LEVELS: [&str; 7] = ["", ":.__GLOBAL:", ":.c:", "s", ":.c:s", "other", ":.d:"];
+
+/// Each step saves a configuration or a mode, and names a row of a scope.
+async fn the_source_of_a_setting_is_where_its_value_was_set(table: TestTable) {
+    let site = Site::new(table).await;
+    let mut browser = site.signed_in(&["operator"]).await;
+    for (saved, field, value, scope, expected) in [
+        ("other", "compatibilityLevel", "NONE", "s", "Compatibility level BACKWARD the server's default"),
+        ("", "compatibilityLevel", "BACKWARD", "s", "Compatibility level BACKWARD the top level"),
+        ("", "compatibilityLevel", "FULL", ":.c:s", "Compatibility level BACKWARD the server's default"),
+        (":.__GLOBAL:", "compatibilityLevel", "FORWARD", ":.c:s", "Compatibility level FORWARD all contexts"),
+        (":.c:", "compatibilityLevel", "NONE", ":.c:s", "Compatibility level NONE context .c"),
+        (":.c:s", "normalize", "true", ":.c:s", "Compatibility level BACKWARD the server's default"),
+        ("", "validateFields", "true", ":.c:s", "Normalize true subject :.c:s Validate fields true the top level"),
+        (":.c:s", "normalize", "", ":.c:s", "Compatibility level NONE context .c"),
+        ("", "validateFields", "", "s", "Compatibility level FORWARD all contexts"),
+        (":.d:", "mode", "IMPORT", "s", "Mode READWRITE the server's default"),
+        (":.__GLOBAL:", "mode", "IMPORT", "s", "Mode IMPORT all contexts"),
+        ("", "mode", "READONLY", "s", "Mode READONLY the top level"),
+        (":.c:", "mode", "READWRITE", ":.c:s", "Mode READWRITE context .c"),
+        ("s", "mode", "READWRITE", "s", "Mode READWRITE subject s"),
+        ("s", "mode", "", "s", "Mode READONLY the top level"),
+    ] {
+        let form = if field == "mode" { "mode" } else { "settings" };
+        let shown = shown_in(&mut browser, saved).await;
+        assert_eq!(
+            browser.post(form, &[("scope", saved), ("shown", &shown), (field, value)]).await.status(),
+            303,
+            "{saved} {field}"
+        );
+        let page = browser.get(&format!("settings?scope={scope}")).await;
+        let shown = words(between(page.body(), "<tbody>", "</table>").unwrap());
+        assert!(shown.contains(expected), "{saved} {field} {value}: {shown}");
+        for level in LEVELS {
+            let in_force = site.done(&format!("GET /config/{level}?defaultToGlobal=true"), NONE).await;
+            let expected = format!("Compatibility level {} ", in_force["compatibilityLevel"].as_str().unwrap());
+            assert!(words(browser.get(&format!("settings?scope={level}")).await.body()).contains(&expected), "{level}");
+        }
+    }
+}
+
+/// The field by which the form of a scope says what it has shown.
+async fn shown_in(browser: &mut Browser, scope: &str) -> String {
+    let page = browser.get(&format!("settings?scope={scope}")).await;
+    between(page.body(), "name=\"shown\" value=\"", "\"").unwrap_or_default().to_owned()
+}
+
+async fn a_form_does_not_undo_what_it_has_not_shown(table: TestTable) {
+    let site = Site::new(table).await;
+    site.done("PUT /config/s", json!({"compatibility": "FULL"})).await;
+    let mut browser = site.signed_in(&["operator"]).await;
+    let shown = shown_in(&mut browser, "s").await;
+    site.done("PUT /config/s", json!({"compatibilityGroup": "theirs"})).await;
+    let answer = browser.post("settings", &[("scope", "s"), ("shown", &shown), ("compatibilityLevel", "NONE")]).await;
+    assert!(answer.status() == 409 && answer.body().contains("value=\"theirs\""));
+    assert_eq!(
+        site.done("GET /config/s", NONE).await,
+        json!({"compatibilityLevel": "FULL", "compatibilityGroup": "theirs"})
+    );
+}
