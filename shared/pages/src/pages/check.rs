@@ -36,13 +36,18 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
 pub(crate) async fn with_form(page: &Page<'_>, posted: &Posted, error: Option<&PageError>, report: &Markup) -> Answer {
     let title = if page.name == PageName::Register { "Register a schema" } else { "Check a schema" };
     let form = posted.form(page, &offer(page).await?);
-    Ok(page.show_with(error, title, &html! {
-        (report)
-        p.muted {
-            "A check stores nothing. It says what a registration would do. Without a subject, the schema is only parsed."
-        }
-        (form)
-    }))
+    Ok(page.show_with(
+        error,
+        title,
+        &html! {
+            (report)
+            p.muted {
+                "A check stores nothing. It says what a registration would do, and then offers it if you may register. "
+                "Without a subject, the schema is only parsed."
+            }
+            (form)
+        },
+    ))
 }
 
 /// The button that stores the schema, once the subject is known and the visitor may use it.

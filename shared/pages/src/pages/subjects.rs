@@ -36,6 +36,8 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let contexts = contexts.iter().map(|name| (name.as_str(), if name == "." { "Default" } else { name }));
     let chosen = if is_everywhere(page) { "*" } else { &context };
     let ways = BY.into_iter().filter(|(by, _)| page.visit.settings().search || *by == "name");
+    // A grant for all subjects of a context covers the empty name, too.
+    let registers = page.may_register(&Subject::new(fields.context(), ""));
     let results = part(results(page).await)?;
     Ok(page.show(
         "Subjects",
@@ -67,7 +69,12 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                 button { "Search" }
             }
             p #announcement.unseen role="status" {}
-            div #results { (results) }
+            div #results {
+                (results)
+                @if registers {
+                    div.actions { a.button.quiet href=(page.to_here(PageName::Register)) { "New subject" } }
+                }
+            }
         },
     ))
 }
