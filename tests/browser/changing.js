@@ -1,0 +1,158 @@
+// The flows that check and change. Each has subjects of its own, and asks the API what has happened.
+const assert = require('node:assert/strict')
+const { eventually } = require('./person')
+const { record } = require('./registry')
+const { PAYMENT } = require('./sample')
+
+const ID = { name: 'id', type: 'long' }
+const FIRST = record('Note', [ID])
+const SECOND = record('Note', [ID, { name: 'text', type: 'string', default: 'Grüße + 100%' }])
+
+async function a_check_says_why_and_what_would_be_accepted(person, { ann }) {
+  await ann.register('checked', FIRST)
+  await person.open('subject?subject=checked')
+  await person.follow('Check a schema')
+  assert.deepEqual(JSON.parse(await person.field('Schema').inputValue()), JSON.parse(FIRST))
+  for (const [schema, results, ...expected] of [
+    ['{"type": "record"', ['failed', 'not checked', 'not checked'], 'It would be refused.'],
+    [record('Note', [ID, { name: 'text', type: 'string' }]), ['passed', 'passed', 'failed'], 'What BACKWARD would accept'],
+    [SECOND.replace('text', 'password'), ['passed', 'failed', 'passed'], 'It would be refused.', 'ERROR no-secrets'],
+    [SECOND, ['passed', 'passed', 'passed'], 'It would be accepted, as version 2.', 'Note.text added'],
+  ]) {
+    await person.paste('Schema', schema)
+    await person.submit('Check')
+    assert.deepEqual((await person.rows('Steps of the check')).map(([, result]) => result), results)
+    await person.sees(...expected)
+    if (results[2] === 'failed') assert.match(await person.text('.remedy'), /default/)
+  }
+  await person.follow('Address of this result')
+  assert.equal(await person.field('Schema').inputValue(), SECOND)
+  assert.deepEqual(await ann.versions('checked'), [1])
+}
+
+async function a_file_is_checked_and_registered(person, { ann }) {
+  await person.open('check')
+  await person.paste('Subject', 'uploaded')
+  await person.upload('Or choose or drop a file', 'payment.proto', PAYMENT)
+  if (person.scripts) await eventually(async () => assert.equal(await person.field('Schema').inputValue(), PAYMENT))
+  await person.submit('Check')
+  await person.sees('It would be accepted, as version 1.')
+  await person.submit('Register')
+  assert.equal((await ann.get('/subjects/uploaded/versions/1')).schemaType, 'PROTOBUF')
+}
+
+async function a_schema_is_registered(person, { ann }) {
+  await person.open('subject?subject=new%20notes%2B', 404)
+  await person.follow('Register a schema')
+  await person.paste('Schema', SECOND)
+  await person.submit('Register')
+  await person.sees('The schema is registered.', 'key:ann')
+  await person.follow('new notes+')
+  await person.follow('Register a version')
+  await person.paste('Schema', '"string"')
+  await person.submit('Register', 409)
+  assert.deepEqual(await ann.versions('new notes+'), [1])
+  assert.equal((await ann.get('/subjects/new%20notes%2B/versions/1')).schema, SECOND)
+}
+
+async function a_version_is_deprecated_and_enabled(person, { ann }) {
+  await ann.register('aging', FIRST)
+  await person.open('version?subject=aging')
+  for (const [button, badge, state] of [['Deprecate', 'deprecated', 'DEPRECATED'], ['Enable', 'live', 'ENABLED']]) {
+    await person.submit(button)
+    assert.equal(await person.text('.facts .badge'), badge)
+    assert.equal((await ann.get('/subjects/aging/versions/1')).state ?? 'ENABLED', state)
+  }
+}
+
+async function a_delete_is_soft_then_permanent_and_needs_the_typed_name(person, { ann }) {
+  const has = async (live, all) => assert.deepEqual([await ann.versions('doomed'), await ann.versions('doomed', true)], [live, all])
+  const confirm = async (typed, button, status) => {
+    await person.type('Name of the subject', typed)
+    await person.submit(button, status)
+  }
+  await ann.register('doomed', FIRST)
+  await ann.register('doomed', SECOND)
+  await person.open('version?subject=doomed&version=2')
+  await person.follow('Delete')
+  await confirm('Doomed', 'Soft-delete', 400)
+  await person.sees('Nothing was deleted')
+  await has([1, 2], [1, 2])
+  await confirm('doomed', 'Soft-delete')
+  await has([1], [1, 2])
+  await person.follow('Restore')
+  await person.submit('Restore')
+  await has([1, 2], [1, 2])
+  await person.follow('Delete')
+  await confirm('doomed', 'Soft-delete')
+  await has([], [1, 2])
+  await person.follow('Delete permanently')
+  await person.sees('This cannot be undone.')
+  await confirm('', 'Delete permanently', 400)
+  await has([], [1, 2])
+  await confirm('doomed', 'Delete permanently')
+  await person.sees('Deleted permanently.')
+  await has([], [])
+}
+
+async function a_draft_is_proposed_and_another_person_approves_it(person, { ann, ben, other }) {
+  await ann.register('proposed', FIRST)
+  await other.signIn(ben.key)
+  await other.open('check?subject=proposed')
+  assert.equal(await other.find('button', 'Register').count(), 0)
+  await other.paste('Schema', SECOND)
+  await other.submit('Propose as a draft')
+  await other.sees('The draft waits for approval.')
+  assert.deepEqual([await other.texts('main form button'), await ann.versions('proposed')], [['Discard'], [1]])
+  await person.open('subject?subject=proposed')
+  await person.follow(/^Draft 1 /)
+  await person.sees('by key:ben', 'Note.text added')
+  await person.submit('Approve')
+  assert.equal((await ann.get('/subjects/proposed/versions/2')).schema, SECOND)
+}
+
+async function a_context_is_created_and_deleted(person, { ann }) {
+  await person.follow('Contexts', 'header')
+  await person.paste('Name', 'trial')
+  await person.paste('Description', 'For one afternoon')
+  await person.submit('Save the context')
+  await person.sees('.trial For one afternoon')
+  assert.equal((await ann.get('/contexts/.trial')).description, 'For one afternoon')
+  assert.equal(await person.find('button', 'Delete .staging').count(), 0)
+  await person.submit('Delete .trial')
+  assert.deepEqual(await ann.get('/contexts'), ['.', '.sensors', '.staging'])
+}
+
+// From the widest level to the narrowest. The subject `money` shows each in turn, or the one in `.staging` does.
+async function settings_and_modes_hold_at_every_level_and_name_their_source(person, { ann }) {
+  for (const [scope, source, subject, level, mode] of [
+    [':.__GLOBAL:', 'all contexts', ':.staging:returns-value', 'FORWARD', 'READWRITE'],
+    ['', 'the top level', 'money', 'FULL', 'READWRITE'],
+    [':.staging:', 'context .staging', ':.staging:returns-value', 'NONE', 'IMPORT'],
+    ['money', 'subject money', 'money', 'FULL_TRANSITIVE', 'READONLY'],
+  ]) {
+    await person.open(`settings?scope=${scope}`)
+    await person.choose('Compatibility level', level)
+    await person.submit('Save the configuration')
+    await person.choose('Mode', mode)
+    await person.submit('Save the mode')
+    await person.open(`subject?subject=${subject}`)
+    assert.deepEqual((await person.rows('Settings in force')).slice(0, 2), [['Mode', mode, source], ['Compatibility level', level, source]])
+    assert.equal((await ann.get(`/config/${subject}?defaultToGlobal=true`)).compatibilityLevel, level)
+    assert.equal((await ann.get(`/mode/${subject}?defaultToGlobal=true`)).mode, mode)
+  }
+  assert.equal(await person.find('link', 'Register a version').count(), 0)
+  await person.follow('Settings of this subject')
+  await person.choose('Mode', 'Not set')
+  await person.submit('Save the mode')
+  await person.choose('Compatibility level', 'Not set')
+  await person.submit('Save the configuration')
+  const inherited = (await person.rows('Settings in force')).slice(0, 2).map(row => row.slice(1))
+  assert.deepEqual(inherited, [['READWRITE', 'the top level'], ['FULL', 'the top level']])
+}
+
+module.exports = [
+  a_check_says_why_and_what_would_be_accepted, a_file_is_checked_and_registered, a_schema_is_registered, a_version_is_deprecated_and_enabled,
+  a_delete_is_soft_then_permanent_and_needs_the_typed_name, a_draft_is_proposed_and_another_person_approves_it,
+  a_context_is_created_and_deleted, settings_and_modes_hold_at_every_level_and_name_their_source,
+]

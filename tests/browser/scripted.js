@@ -1,0 +1,53 @@
+// The flows that need the script of the pages.
+const assert = require('node:assert/strict')
+const { eventually } = require('./person')
+const { PAYMENT } = require('./sample')
+
+async function single_keys_search_and_move_until_they_are_switched_off(person) {
+  const { keyboard } = person.page
+  const focused = () => person.page.evaluate(() => document.activeElement.id || document.activeElement.innerText)
+  await person.open('subject?subject=orders-value')
+  for (const [key, expected] of [['j', 'version 3'], ['j', 'version 2'], ['k', 'version 3'], ['k', 'version 3']]) {
+    await keyboard.press(key)
+    assert.equal(await focused(), expected)
+  }
+  await person.loading(() => keyboard.press('/'))
+  await eventually(async () => assert.equal(await focused(), 'q'))
+  // In a field, `k` is a letter.
+  await keyboard.type('sku')
+  await eventually(async () => assert.deepEqual([person.address.includes('q=sku&'), (await person.rows('Subjects')).length], [true, 1]))
+  await keyboard.press('ArrowDown')
+  assert.equal(await focused(), 'orders-value')
+  await keyboard.press('/')
+  assert.equal(await focused(), 'q')
+  for (const expected of ['shortcuts', 'orders-value']) {
+    await person.activate(person.page.locator('#shortcuts'), 'Space')
+    await keyboard.press('j')
+    assert.equal(await focused(), expected)
+  }
+}
+
+async function a_dropped_file_is_checked(person) {
+  await person.open('check?subject=payments-value')
+  const dataTransfer = await person.page.evaluateHandle(text => {
+    const transfer = new DataTransfer()
+    transfer.items.add(new File([text], 'payment.proto'))
+    return transfer
+  }, PAYMENT)
+  await person.field('Schema').dispatchEvent('drop', { dataTransfer })
+  await eventually(async () => assert.equal(await person.field('Schema').inputValue(), PAYMENT))
+  await person.submit('Check')
+  await person.sees('It is registered already, as version 1.')
+}
+
+async function a_button_copies_a_text(person, { ann }) {
+  await person.context.grantPermissions(['clipboard-read', 'clipboard-write'])
+  await person.open('version?subject=money&view=stored')
+  await person.activate(person.find('button', 'Copy: Stored text'))
+  await eventually(async () => assert.equal(await person.text('button.copy'), 'Copied'))
+  assert.equal(await person.page.evaluate(() => navigator.clipboard.readText()), (await ann.get('/subjects/money/versions/1')).schema)
+}
+
+const keyboard = [single_keys_search_and_move_until_they_are_switched_off, a_button_copies_a_text]
+
+module.exports = { keyboard, mouse: [...keyboard, a_dropped_file_is_checked], scriptless: [] }
