@@ -4,7 +4,7 @@ use crate::address::{Address, PageName};
 use crate::api::Listed;
 use crate::api::answers::Event;
 use crate::error::PageError;
-use crate::html::controls::{cursor_pager, table, text_field};
+use crate::html::controls::{cursor_pager, hidden_context, table, text_field};
 use crate::html::notice::badge;
 use crate::html::time::instant;
 use crate::html::{command, links};
@@ -35,6 +35,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                 div.grow { (text_field("Subject", "subject", fields.text("subject"))) }
                 (text_field("Principal", "principal", fields.text("principal")))
                 (text_field("Outcome", "outcome", fields.text("outcome")))
+                (hidden_context(page))
                 button { "Filter" }
             }
             @if has_times {
@@ -72,7 +73,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
 async fn events(page: &Page<'_>) -> Result<Listed<Event>, PageError> {
     let fields = &page.fields;
     let (principal, outcome) = (fields.given("principal"), fields.given("outcome"));
-    let list = Address::new("/x/audit").flag("newestFirst", true).with("subject", fields.text("subject"));
+    let list = Address::new("/x/audit").flag("newestFirst", true).with_some("subject", fields.subject().ok());
     let list = list.with_some("from", fields.number::<u64>("until")?).with("cursor", fields.text("cursor"));
     let limit = if principal.or(outcome).is_some() { LOOKED_AT } else { ROWS };
     let Listed { mut items, next } = page.api.list::<Event>(list.with("limit", limit)).await?;

@@ -74,6 +74,8 @@ async fn assets_are_kept_by_their_tag(table: TestTable) {
 async fn links_have_stage_base_path_and_context(table: TestTable) {
     let site = Site::new(table).await;
     site.register(":.team:a", "int").await;
+    let events = site.signed_in(&["operator"]).await.get("audit?subject=a&context=.team").await;
+    assert!(events.body().contains("<bdi>:.team:a</bdi>"), "a name without a context is one of the visitor's context");
     for (variable, path, stage, root) in [
         (("BASE_PATH", "/base"), "/base/ui", None, "/base/ui/"),
         (("BASE_PATH", ""), "/ui", Some("/v1"), "/v1/ui/"),
