@@ -104,6 +104,13 @@ impl Subject {
         self.name.is_empty()
     }
 
+    /// The subject that an alias in its configuration means (rest-api.md §2.5). One that names no context lies beside it.
+    #[must_use]
+    pub fn alias_target(&self, alias: &str) -> Self {
+        let qualified = alias.starts_with(":.") || alias.starts_with(":*:");
+        if qualified { Self::parse(alias) } else { Self::new(self.context.clone(), alias) }
+    }
+
     /// Whether schemas may be registered under it, and settings stored for it (rest-api.md §7.1). The reserved names belong
     /// to records of the reference; the length is a limit of the table.
     pub fn check(&self) -> Result<(), SubjectError> {
@@ -164,6 +171,21 @@ mod tests {
             let subject = Subject::parse(text);
             assert_eq!((subject.context().as_str(), subject.name()), (context, name), "{text}");
             assert_eq!(subject.to_string(), normal, "{text}");
+        }
+    }
+
+    #[test]
+    fn an_alias_without_context_lies_beside_the_subject() {
+        for (subject, alias, expected) in [
+            ("s", "t", "t"),
+            (":.c:s", "t", ":.c:t"),
+            ("s", ":.c:t", ":.c:t"),
+            (":.c:s", ":.d:t", ":.d:t"),
+            (":.c:s", ":.:t", "t"),
+            (":.c:s", ":d:t", ":.c::d:t"),
+            ("s", "a/b", "a/b"),
+        ] {
+            assert_eq!(Subject::parse(subject).alias_target(alias).to_string(), expected, "{subject} to {alias}");
         }
     }
 

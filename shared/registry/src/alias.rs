@@ -15,7 +15,7 @@ impl Registry {
     /// Answers `Aliased` if the subject is an alias.
     pub(crate) fn check_alias(&self, subject: &Subject, head: &Head) -> Result<(), RegistryError> {
         let alias = head.alias().filter(|_| self.follows_aliases);
-        alias.map_or(Ok(()), |alias| Err(RegistryError::Aliased(target(subject, alias))))
+        alias.map_or(Ok(()), |alias| Err(RegistryError::Aliased(subject.alias_target(alias))))
     }
 
     /// Reads the head and answers `Aliased` if the subject is an alias. For a request that needs the head for nothing else.
@@ -41,37 +41,11 @@ pub(crate) fn among(entries: &[DirectoryEntry]) -> Aliases {
     let mut aliases = Aliases::new();
     for entry in entries {
         if let Some(alias) = &entry.alias {
-            aliases.entry(target(&entry.subject, alias)).or_default().push(entry.subject.clone());
+            aliases.entry(entry.subject.alias_target(alias)).or_default().push(entry.subject.clone());
         }
     }
     for aliases in aliases.values_mut() {
         aliases.sort_by_cached_key(|alias| JavaString(alias.to_string()));
     }
     aliases
-}
-
-/// An alias that names no context means one beside the subject.
-pub(crate) fn target(subject: &Subject, alias: &str) -> Subject {
-    let qualified = alias.starts_with(":.") || alias.starts_with(":*:");
-    if qualified { Subject::parse(alias) } else { Subject::new(subject.context().clone(), alias) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_alias_without_context_lies_beside_the_subject() {
-        for (subject, alias, expected) in [
-            ("s", "t", "t"),
-            (":.c:s", "t", ":.c:t"),
-            ("s", ":.c:t", ":.c:t"),
-            (":.c:s", ":.d:t", ":.d:t"),
-            (":.c:s", ":.:t", "t"),
-            (":.c:s", ":d:t", ":.c::d:t"),
-            ("s", "a/b", "a/b"),
-        ] {
-            assert_eq!(target(&Subject::parse(subject), alias).to_string(), expected, "{subject} to {alias}");
-        }
-    }
 }

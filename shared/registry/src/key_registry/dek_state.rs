@@ -3,7 +3,7 @@
 use super::keks::in_scope;
 use super::{KeyMaterial, KeyRegistryError as Error};
 use crate::retry::{Stop, confirm};
-use crate::{Registry, RegistryError, alias};
+use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_model::{Dek, DekName, Kek, VersionSpec};
 use registrar_store::{DekItem, Effect, Key, ProtocolStep, set_deks};
@@ -72,7 +72,7 @@ impl Registry {
         // rest-api.md §2.5. A head that was not read has no configuration.
         let config = fetched.head(&subject)?.config;
         if let Some(other) = config.as_deref().and_then(|config| config.alias_for_deks.as_deref().or(config.alias())) {
-            return Err(RegistryError::Aliased(alias::target(&subject, other)).into());
+            return Err(RegistryError::Aliased(subject.alias_target(other)).into());
         }
         let before = in_scope(fetched.kek(&name.kek)?, &name.kek, deleted)?;
         let item = self.store.dek(name).await?;

@@ -72,7 +72,7 @@ impl Registry {
                 && !alias.is_empty()
             {
                 // The requests of others follow the alias, with their own rights.
-                self.demand(Action::UpdateConfig, Resource::Subject(&crate::alias::target(subject, alias)))?;
+                self.demand(Action::UpdateConfig, Resource::Subject(&subject.alias_target(alias)))?;
             }
         }
         let target = SettingTarget::of(target);
