@@ -53,6 +53,8 @@ impl SignInClient {
 
     pub(in crate::token) fn set_secret(&self, new: &[u8]) -> Result<(), String> {
         if let ClientSecret::Stored { arn, secret } = &self.secret {
+            // As in a file. A secret that was piped into Secrets Manager ends so.
+            let new = new.strip_suffix(b"\n").unwrap_or(new);
             if new.is_empty() {
                 return Err(format!("{arn}: the client secret is empty"));
             }
