@@ -22,7 +22,9 @@ function searchWhileTyping(form) {
       const results = fetched.getElementById("results");
       // The session has ended, or the registry has failed. The whole page says which.
       if (!results) return location.assign(address);
+      const hadFocus = document.getElementById("results").contains(document.activeElement);
       document.getElementById("results").replaceWith(results);
+      if (hadFocus) (results.querySelector("a") ?? form.elements.q).focus();
       // Its links have the context.
       const header = document.querySelector("header");
       if (!header.contains(document.activeElement)) header.replaceWith(fetched.querySelector("header"));
@@ -31,7 +33,8 @@ function searchWhileTyping(form) {
       const rows = results.querySelectorAll("tbody tr").length;
       announcement.textContent = rows ? "The list of subjects is updated." : "Nothing was found.";
     } catch (error) {
-      if (error.name !== "AbortError") location.assign(address);
+      // Some browsers also end up here when a link is followed, so this must not load another page.
+      if (error.name !== "AbortError") announcement.textContent = "The search has failed. Press Enter to try again.";
     }
   }
   form.addEventListener("input", () => {

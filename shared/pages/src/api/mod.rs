@@ -70,12 +70,12 @@ pub(crate) fn permitted<T>(answer: Result<T, PageError>) -> Result<Option<T>, Pa
 }
 
 impl<'a> Api<'a> {
-    /// Its calls follow no alias. A page follows one once, and what it then shows and changes is that subject.
+    /// Its calls follow no alias, so that a page changes the subject that it has shown.
     pub(crate) fn new(visit: &'a Visit<'a>, visitor: &'a Visitor) -> Self {
         Self { visit, visitor, follows_alias: false }
     }
 
-    /// For a call with the name that the visitor has asked for.
+    /// For a call that means what a client would get for the name.
     pub(crate) fn through_alias(self) -> Self {
         Self { follows_alias: true, ..self }
     }
@@ -103,9 +103,18 @@ impl<'a> Api<'a> {
         self.call(method, &route, body.map(|body| body.to_string().into()).unwrap_or_default()).await.map(drop)
     }
 
-    /// Also of a soft-deleted subject. For an alias it is the summary of the target.
+    /// Also of a soft-deleted subject.
     pub(crate) async fn summary(self, subject: &Subject) -> Result<Summary, PageError> {
-        self.through_alias().get(route("/subjects", subject, "").flag("deleted", true)).await
+        self.get(route("/subjects", subject, "").flag("deleted", true)).await
+    }
+
+    /// The subject that a page about this name shows: itself if it has versions, else the target of its alias. So a link to a
+    /// subject with versions leads to no other.
+    pub(crate) async fn shown_subject(self, asked: &Subject) -> Result<Summary, PageError> {
+        match found(self.summary(asked).await)? {
+            Some(summary) => Ok(summary),
+            None => self.through_alias().summary(asked).await,
+        }
     }
 
     /// Also one that is soft-deleted or disabled.

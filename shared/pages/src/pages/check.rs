@@ -1,14 +1,17 @@
 //! The form that checks a schema and registers it.
 
 use super::posted::Posted;
-use super::{check_report, mode};
+use super::{check_report, in_force, mode};
 use crate::address::PageName;
+use crate::api::permitted;
 use crate::error::PageError;
 use crate::html::controls::share;
+use crate::html::links;
 use crate::page::{Answer, Page};
 use http::Method;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
+use registrar_model::Subject;
 
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let posted = Posted::read(page).await?;
@@ -35,11 +38,20 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
 
 pub(crate) async fn with_form(page: &Page<'_>, posted: &Posted, error: Option<&PageError>, report: &Markup) -> Answer {
     let title = if page.name == PageName::Register { "Register a schema" } else { "Check a schema" };
-    let form = posted.form(page, &offer(page).await?);
+    let target = target(page).await?;
+    let alias = target.as_ref().filter(|target| page.fields.subject().is_ok_and(|asked| asked != **target));
+    let form = posted.form(page, &offer(page, target.as_ref()).await?);
     Ok(page.show_with(
         error,
         title,
         &html! {
+            @if let Some(target) = alias {
+                p.notice {
+                    "This name is an alias. As for a client, the schema is checked and registered in "
+                    (links::subject(page, target))
+                    "."
+                }
+            }
             (report)
             p.muted {
                 "A check stores nothing. It says what a registration would do, and then offers it if you may register. "
@@ -50,13 +62,20 @@ pub(crate) async fn with_form(page: &Page<'_>, posted: &Posted, error: Option<&P
     ))
 }
 
+/// The subject that a registration would change; `None` if the form names none.
+async fn target(page: &Page<'_>) -> Result<Option<Subject>, PageError> {
+    let Ok(asked) = page.fields.subject() else { return Ok(None) };
+    let config = permitted(in_force::stored(page, "/config", &asked).await)?.flatten().unwrap_or_default();
+    Ok(Some(config["alias"].as_str().map(|alias| asked.alias_target(alias)).unwrap_or(asked)))
+}
+
 /// The button that stores the schema, once the subject is known and the visitor may use it.
-async fn offer(page: &Page<'_>) -> Result<Markup, PageError> {
-    let Ok(subject) = page.fields.subject() else { return Ok(Markup::default()) };
+async fn offer(page: &Page<'_>, subject: Option<&Subject>) -> Result<Markup, PageError> {
+    let Some(subject) = subject else { return Ok(Markup::default()) };
     let proposes =
-        page.visit.settings().require_approval && page.may_change(Action::ChangeDrafts, Resource::Subject(&subject));
-    let registers = page.may_register(&subject);
-    let is_open = (registers || proposes) && !mode::is_read_only(page, &subject).await?;
+        page.visit.settings().require_approval && page.may_change(Action::ChangeDrafts, Resource::Subject(subject));
+    let registers = page.may_register(subject);
+    let is_open = (registers || proposes) && !mode::is_read_only(page, subject).await?;
     Ok(html! {
         @if is_open && registers {
             button formaction=(page.to(PageName::Register)) { "Register" }

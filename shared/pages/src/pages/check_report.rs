@@ -23,13 +23,13 @@ pub(crate) async fn of(page: &Page<'_>, posted: &Posted) -> Result<Markup, PageE
         .through_alias()
         .post(posted.at(route("/subjects", &subject, "/validate")), &posted.body(page)?)
         .await?;
-    let summary = permitted(found(page.api.summary(&subject).await))?.flatten();
+    let summary = permitted(found(page.api.through_alias().summary(&subject).await))?.flatten();
     let details = match &summary {
         Some(summary) if !is_unparsed(&validation) => part(details(page, posted, summary, &validation).await)?,
         _ => Markup::default(),
     };
     Ok(html! {
-        (verdict(page, &subject, &validation))
+        (verdict(page, summary.as_ref().map_or(&subject, |summary| &summary.subject), &validation))
         ({
             table(
                 "Steps of the check",

@@ -12,7 +12,7 @@ use maud::html;
 use registrar_access::Action;
 
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
-    let summary = page.api.summary(&page.fields.subject()?).await?;
+    let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let (subject, version) = (&summary.subject, page.fields.number::<u32>("version")?);
     if version.is_some_and(|version| !summary.all_versions().contains(&version)) {
         return Err(PageError::new(StatusCode::NOT_FOUND, "The subject has no such version."));

@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 
 /// Without the fields `old` and `new`, the two highest versions are compared.
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
-    let summary = page.api.summary(&page.fields.subject()?).await?;
+    let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let (subject, all) = (&summary.subject, summary.all_versions());
     let title = format!("Difference in {subject}");
     let new: u32 = page.fields.number("new")?.or(all.last().copied()).unwrap_or_default();

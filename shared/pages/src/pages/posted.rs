@@ -32,7 +32,7 @@ impl Posted {
     pub(crate) async fn read(page: &Page<'_>) -> Result<Self, PageError> {
         let fields = &page.fields;
         if let Some(version) = fields.number("from")? {
-            let content = page.api.through_alias().version(&fields.subject()?, version).await?.content;
+            let content = page.api.version(&fields.subject()?, version).await?.content;
             let references = content
                 .references
                 .iter()

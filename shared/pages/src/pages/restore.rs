@@ -15,7 +15,7 @@ use registrar_access::Action;
 const AT_A_TIME: usize = 100;
 
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
-    let summary = page.api.summary(&page.fields.subject()?).await?;
+    let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let (subject, only) = (&summary.subject, page.fields.number::<u32>("version")?);
     page.demand(Action::UndeleteVersion, subject)?;
     let mut deleted = summary.deleted_versions.clone();

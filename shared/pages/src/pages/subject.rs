@@ -18,7 +18,9 @@ const VERSIONS: usize = 20;
 
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let asked = page.fields.subject()?;
-    let Some(summary) = found(page.api.summary(&asked).await)? else { return without_versions(page, &asked).await };
+    let Some(summary) = found(page.api.shown_subject(&asked).await)? else {
+        return without_versions(page, &asked).await;
+    };
     let subject = &summary.subject;
     let (timeline, drafts) = (timeline(page, &summary).await?, drafts::list(page, subject).await?);
     let settings = permitted(in_force::of(page, subject).await)?;

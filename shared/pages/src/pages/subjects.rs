@@ -156,9 +156,7 @@ fn terms(words: &str, by: &str) -> String {
 
 /// `None` if the subject is gone since it was listed, or is not in the wanted state.
 async fn row(page: &Page<'_>, hit: &Hit) -> Result<Option<[Markup; 6]>, PageError> {
-    let Some(summary) = found(page.api.summary(&hit.subject).await)? else {
-        return Ok(hit.found.is_none().then(|| bare_row(page, &hit.subject)));
-    };
+    let Some(summary) = found(page.api.summary(&hit.subject).await)? else { return Ok(None) };
     if hit.found.is_some() && page.fields.text("state") == "deleted" && !summary.versions.is_empty() {
         return Ok(None);
     }
@@ -167,24 +165,12 @@ async fn row(page: &Page<'_>, hit: &Hit) -> Result<Option<[Markup; 6]>, PageErro
     Ok(Some(cells(page, hit, &summary, highest.as_ref())))
 }
 
-/// An alias may lead to a subject that does not exist.
-fn bare_row(page: &Page<'_>, subject: &Subject) -> [Markup; 6] {
-    let mut cells: [Markup; 6] = Default::default();
-    cells[0] = html! {
-        a href=(page.to(PageName::Settings).with("scope", subject)) {
-            bdi { (subject.to_string()) }
-        }
-    };
-    cells
-}
-
 fn cells(page: &Page<'_>, hit: &Hit, summary: &Summary, highest: Option<&StoredVersion>) -> [Markup; 6] {
     let subject = &summary.subject;
     let count = if summary.versions.is_empty() { summary.deleted_versions.len() } else { summary.versions.len() };
     [
         html! {
             (links::subject(page, &hit.subject))
-            @if *subject != hit.subject { " " (badge("alias")) }
             @if let Some(found) = &hit.found { (matches(page, found)) }
         },
         html! {

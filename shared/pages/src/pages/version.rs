@@ -26,7 +26,7 @@ const MAX_LINKED_BYTES: usize = 2_000;
 
 /// Without the field `version`, the address is that of the latest version, whichever that is.
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
-    let summary = page.api.summary(&page.fields.subject()?).await?;
+    let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let latest = summary.latest_version.or_else(|| summary.all_versions().pop()).unwrap_or_default();
     let stored = page.api.version(&summary.subject, page.fields.number("version")?.unwrap_or(latest)).await?;
     let (subject, number, chosen) = (&stored.subject, stored.version, page.fields.text("view"));

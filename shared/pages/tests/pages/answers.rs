@@ -10,7 +10,8 @@ over_every_table!(
     only_loopback_without_tls_has_a_cookie_in_clear,
     assets_are_kept_by_their_tag,
     links_have_stage_base_path_and_context,
-    a_page_that_lambda_cannot_send_says_so
+    a_page_that_lambda_cannot_send_says_so,
+    the_statistics_link_to_the_dashboard
 );
 
 async fn every_answer_protects_its_page(table: TestTable) {
@@ -114,4 +115,13 @@ async fn a_page_that_lambda_cannot_send_says_so(table: TestTable) {
         let answer = Box::pin(site.service.answer(request)).await;
         assert!(answer.status() == status && AnswerLimit::length(&answer) <= 10_000, "{encoding}");
     }
+}
+
+async fn the_statistics_link_to_the_dashboard(table: TestTable) {
+    let site = Site::new(table).await.beside(&[("UI_DASHBOARD_URL", "https://dashboard.example/d?a=1&b=2#c")]);
+    let page = site.signed_in(&["operator"]).await.get("statistics").await.into_body();
+    assert!(
+        page.contains(r#"href="https://dashboard.example/d?a=1&amp;b=2#c" rel="noreferrer">Open the dashboard"#),
+        "{page}"
+    );
 }

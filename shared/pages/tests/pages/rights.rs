@@ -4,7 +4,11 @@ use crate::site::{NONE, Site, record, words};
 use registrar_harness::{TestTable, over_every_table};
 use serde_json::json;
 
-over_every_table!(a_change_is_offered_exactly_if_it_is_let_through, hidden_subjects_are_on_no_page);
+over_every_table!(
+    a_change_is_offered_exactly_if_it_is_let_through,
+    hidden_subjects_are_on_no_page,
+    an_alias_hides_no_versions_and_names_its_target
+);
 
 /// The page with the offer, a text of the offer, where its form goes with what, and the lowest role that may.
 type Change = (&'static str, &'static str, &'static str, &'static [(&'static str, &'static str)], usize);
@@ -81,5 +85,28 @@ async fn hidden_subjects_are_on_no_page(table: TestTable) {
     }
     for page in ["subject", "version", "difference", "delete", "restore"] {
         assert_eq!(restricted.get(&format!("{page}?subject=secret")).await.status(), 403, "{page}");
+    }
+}
+
+async fn an_alias_hides_no_versions_and_names_its_target(table: TestTable) {
+    let site = Site::new(table).await;
+    for (subject, of) in [("own", "int"), ("target", "string")] {
+        site.register(subject, of).await;
+    }
+    for alias in ["own", "bare"] {
+        site.done(&format!("PUT /config/{alias}"), json!({"alias": "target"})).await;
+    }
+    for (role, page, expected) in [
+        ("developer=own", "subjects", "own live Avro"),
+        ("developer=own", "version?subject=own&version=1", "f int"),
+        ("developer=own", "check?subject=own", "Normalize Check Keys"),
+        ("developer", "version?subject=own&version=1", "f int"),
+        ("developer", "delete?subject=own", "all versions of own ."),
+        ("developer", "version?subject=bare&version=1", "f string"),
+        ("developer", "check?subject=own", "checked and registered in target ."),
+        ("developer", "check?subject=own", "Normalize Check Register Keys"),
+    ] {
+        let shown = words(site.signed_in(&[role]).await.get(page).await.body());
+        assert!(shown.contains(expected), "{role} at {page}: {shown}");
     }
 }
