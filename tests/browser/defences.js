@@ -3,7 +3,7 @@ const assert = require('node:assert/strict')
 const { once } = require('node:events')
 const { readFileSync } = require('node:fs')
 const { createServer } = require('node:https')
-const { Person } = require('./person')
+const { Person, eventually } = require('./person')
 const { Registry } = require('./registry')
 const { checkEach } = require('./report')
 const { fill } = require('./sample')
@@ -81,7 +81,8 @@ async function no_other_page_can_frame_one({ person, ann, stranger }) {
   stranger.html = `<iframe src="${person.site.ui}/delete?subject=money"></iframe>`
   await person.page.goto(stranger.origins[0])
   assert.equal(await person.page.frames()[1].locator('form').count(), 0)
-  assert.match(person.incidents.splice(0).join(), /frame-ancestors 'none'/)
+  await eventually(async () => assert.match(person.incidents.join(), /frame-ancestors 'none'/))
+  person.incidents.splice(0)
 }
 
 // This also shows that the other checks would notice a violation.
@@ -89,7 +90,8 @@ async function the_content_policy_stops_an_inline_script({ person }) {
   await person.open('sign-in')
   await person.page.evaluate(() => document.body.append(Object.assign(document.createElement('script'), { text: 'document.title = "ran"' })))
   assert.notEqual(await person.page.title(), 'ran')
-  assert.match(person.incidents.splice(0).join(), /Content Security Policy/)
+  await eventually(async () => assert.match(person.incidents.join(), /Content Security Policy/))
+  person.incidents.splice(0)
 }
 
 async function anotherSite() {

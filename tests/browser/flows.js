@@ -1,18 +1,12 @@
 // Runs the flows in one way: with a mouse, with the keyboard only, or on a phone without scripts.
 const assert = require('node:assert/strict')
 const changing = require('./changing')
-const { PHONE, Person, Typist, eventually } = require('./person')
+const { Person, WAYS, eventually } = require('./person')
 const reading = require('./reading')
 const { Registry } = require('./registry')
 const { check, checkEach, count } = require('./report')
 const { fill } = require('./sample')
 const scripted = require('./scripted')
-
-const WAYS = {
-  mouse: (browser, site) => Person.at(browser, site),
-  keyboard: (browser, site) => Typist.at(browser, site),
-  scriptless: (browser, site) => Person.at(browser, site, { scripts: false, viewport: PHONE }),
-}
 
 async function run(flows, browser, { site, way }, people) {
   const [person, other] = [await WAYS[way](browser, site), await WAYS[way](browser, site)]

@@ -1,7 +1,7 @@
 // Signing in with the issuer of provider.js.
 const assert = require('node:assert/strict')
 const { inspect } = require('./inspection')
-const { Person } = require('./person')
+const { WAYS } = require('./person')
 const { Registry } = require('./registry')
 const { checkEach } = require('./report')
 
@@ -38,7 +38,7 @@ async function a_group_gives_a_role_and_the_change_names_the_person(person, { ad
   assert.equal(event.principal, 'jwt:corp:olga')
   await person.submit('Sign out')
   await isSignedOut(person)
-  await inspect(person)
+  if (person.scripts) await inspect(person)
 }
 
 async function another_group_only_reads(person) {
@@ -91,14 +91,15 @@ async function the_code_of_another_browser_is_refused(person, { newPerson }) {
   await isSignedOut(person)
 }
 
-async function issuer(browser, { site, issuer: origin }) {
-  const [admin, newPerson] = [new Registry(site), () => Person.at(browser, site, { origins: [origin] })]
+// `way` is one of `WAYS`. With `isBrief`, only the first flow runs.
+async function issuer(browser, { site, issuer: origin, way, isBrief }) {
+  const [admin, newPerson] = [new Registry(site), () => WAYS[way](browser, site, { origins: [origin] })]
   await admin.register('notes', '"string"')
   await checkEach([
     a_group_gives_a_role_and_the_change_names_the_person, another_group_only_reads, a_person_without_a_group_reads_nothing,
     a_refusal_of_the_issuer_begins_no_session, a_forged_state_is_refused, a_callback_counts_once_even_with_the_cookies_of_its_time,
     the_code_of_another_browser_is_refused,
-  ], async flow => {
+  ].slice(0, isBrief ? 1 : undefined), async flow => {
     const person = await newPerson()
     await flow(person, { admin, newPerson })
     person.hadNoIncident()

@@ -4,6 +4,7 @@ const { createInterface } = require('node:readline')
 const { chromium } = require('playwright-core')
 const { tell } = require('./report')
 
+const JOB_MS = 600_000
 const JOBS = {
   ...require('./flows'), ...require('./tour'), ...require('./hostile'), ...require('./defences'), ...require('./provider'), ...require('./issuer'),
 }
@@ -11,16 +12,19 @@ const JOBS = {
 async function main() {
   const browser = await chromium.launch({
     executablePath: execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim(),
-    // Chromium refuses to run its sandbox as root.
-    chromiumSandbox: process.getuid() !== 0,
+    // The sandbox runs neither as root nor in most containers, and only our own pages are opened.
+    chromiumSandbox: false,
     // Text in shades of grey makes smaller pictures. With one font they are alike on every machine that has it.
     args: ['--disable-lcd-text', '--disable-gpu', '--no-proxy-server', '--system-font-family=Inter'],
   })
   console.error(`Chromium ${browser.version()}`)
   for await (const line of createInterface({ input: process.stdin })) {
     const { job, ...given } = JSON.parse(line)
+    // A server or renderer that hangs ends the process, and with it the stage.
+    const watchdog = setTimeout(() => { throw new Error(`${job} has not ended in time`) }, JOB_MS)
     await JOBS[job](browser, given).then(result => tell({ result: result ?? null }), error => tell({ error: error.stack }))
     for (const context of browser.contexts()) await context.close()
+    clearTimeout(watchdog)
   }
   await browser.close()
   process.exit()

@@ -187,4 +187,10 @@ async function eventually(assertions) {
   }
 }
 
-module.exports = { DESKTOP, PHONE, Person, Typist, eventually }
+const WAYS = {
+  mouse: (browser, site, options) => Person.at(browser, site, options),
+  keyboard: (browser, site, options) => Typist.at(browser, site, options),
+  scriptless: (browser, site, options) => Person.at(browser, site, { ...options, scripts: false, viewport: PHONE }),
+}
+
+module.exports = { WAYS, DESKTOP, PHONE, Person, Typist, eventually }

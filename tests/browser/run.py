@@ -83,19 +83,34 @@ def defences(driver):
         driver.run("defences", "serve with TLS", site=site)
 
 
-def issuer(driver):
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    # For a browser, `localhost` and the issuer's 127.0.0.1 are two sites. So the cookies must survive a return from another site.
-    ui, secret = "http://localhost:%d/ui" % port, secrets.token_hex(32)
+def provider(driver, ui, secret, **place_of_secret):
+    """Starts an issuer for the pages at `ui`. Returns its address, and the settings of a registry that trusts it."""
     url = driver.run("provider", "OIDC", callback=ui + "/callback", secret=secret)
-    sign_in = {"clientId": "pages", "clientSecretFile": write("client-secret", secret), "scope": "openid groups",
-               "authorizationUrl": url + "/auth", "tokenUrl": url + "/token"}
-    issuers = [{"name": "corp", "issuer": url, "audience": "registry", "jwksUrl": url + "/jwks", "caFile": "ca.pem", "signIn": sign_in}]
+    sign_in = {"clientId": "pages", "scope": "openid groups", "authorizationUrl": url + "/auth", "tokenUrl": url + "/token"} | place_of_secret
+    issuer = {"name": "corp", "issuer": url, "audience": "registry", "jwksUrl": url + "/jwks", "caFile": os.path.abspath("ca.pem")}
     grants = {"group:jwt:corp:platform": ["operator"], "group:jwt:corp:analysts": ["viewer"]}
-    env = {"REGISTRAR_UI_URL": ui, "REGISTRAR_ISSUERS": json.dumps(issuers), "REGISTRAR_GRANTS": json.dumps(grants)}
-    with served(listen=("--listen", "127.0.0.1:%d" % port), env=env) as site:
-        driver.run("issuer", "OIDC", site=site, issuer=url)
+    return url, {"REGISTRAR_UI_URL": ui, "REGISTRAR_ISSUERS": json.dumps([issuer | {"signIn": sign_in}]), "REGISTRAR_GRANTS": json.dumps(grants)}
+
+
+def issuer(driver):
+    secret = secrets.token_hex(32)
+    for way in "mouse", "keyboard", "scriptless":
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+        # For a browser, `localhost` and the issuer's 127.0.0.1 are two sites. So the cookies must survive a return from another site.
+        url, env = provider(driver, "http://localhost:%d/ui" % port, secret, clientSecretFile=write("client-secret", secret))
+        with served(listen=("--listen", "127.0.0.1:%d" % port), env=env) as site:
+            driver.run("issuer", "OIDC, " + way, site=site, issuer=url, way=way, isBrief=way != "mouse")
+    with Cloud() as cloud:
+        # A secret that is piped in has a line feed at its end.
+        arn = cloud.client("secretsmanager").create_secret(Name="client", SecretString=secret + "\n")["ARN"]
+        for variant in "default", "function-url", "load-balancer":
+            with deployed(variant, cloud, TLS, Ui="true") as registry:
+                # The address is known only now, and the function starts at its first event.
+                url, env = provider(driver, registry.ui_url, secret, clientSecretArn=arn)
+                registry.stack.variables("UiFunction").update(env)
+                site = {"api": registry.url, "ui": registry.ui_url, "key": registry.admin_key}
+                driver.run("issuer", "OIDC, events, " + variant, site=site, issuer=url, way="mouse", isBrief=True)
 
 
 def large(driver):
