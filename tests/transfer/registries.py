@@ -59,10 +59,11 @@ class Registry(Http):
         self.must("DELETE", path + "?permanent=true")
 
     def versions(self):
-        found = {}
-        while page := self.must("GET", "/schemas?deleted=true&subjectPrefix=:*:&offset=%d" % len(found)):
-            found.update({(one["subject"], one["version"]): without(one, "ts", "createdBy") for one in page})
-        return found
+        # A write between two pages can repeat a version, so the offset counts rows and not distinct versions.
+        rows = []
+        while page := self.must("GET", "/schemas?deleted=true&subjectPrefix=:*:&offset=%d" % len(rows)):
+            rows += page
+        return {(one["subject"], one["version"]): without(one, "ts", "createdBy") for one in rows}
 
     def everything(self):
         versions, contexts = self.versions(), self.must("GET", "/contexts")
