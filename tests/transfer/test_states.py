@@ -1,9 +1,10 @@
 """The states of versions in an export, an import, a watch, `apply`, `verify` and `check`."""
 import json
+import threading
 from pathlib import Path
 
 import pytest
-from registries import Command, record, referrer, run
+from registries import Command, Front, record, referrer, run
 
 A, B, C = record("R", "a"), record("R", "a", "b"), record("R", "a", "b", "c")
 
@@ -40,13 +41,47 @@ def test_another_state_on_the_target_is_a_conflict(stated, target):
     assert states(target)[0] == "DISABLED"
 
 
-def test_a_watch_follows_states_and_undeletes(stated, start):
-    target = start(REGISTRAR_ID_RANGE="1000-1999")
-    with Command("import", target, "--from", stated.url, "--watch", "0.01") as command:
+def follow(source, target, front, *rounds):
+    """Each round is a list of changes of the source, which the watch sees at once. Returns the target's permanent deletes."""
+    gate, changing = Front(source), threading.Lock()
+
+    def wait_for_changes(call):
+        with changing:
+            return call.forward()
+
+    gate.answer = wait_for_changes
+    with Command("import", front, "--from", gate.url, "--watch", "0.01") as command:
         command.until(lambda: "following" in command.notes)
-        for path in ("3/enable", "1/disable", "2/undelete"):
-            stated.must("POST", "/subjects/s/versions/" + path)
-            command.until(lambda: target.versions() == stated.versions())
+        for changes in rounds:
+            with changing:
+                for change in changes:
+                    method, path = change.split()
+                    source.must(method, "/subjects/" + path)
+            command.until(lambda: target.versions() == source.versions())
+        command.process.terminate()
+        command.end(0)
+    return [path for _, path, _ in front.writes if "permanent" in path]
+
+
+@pytest.mark.parametrize("rounds", [
+    [["POST s/versions/3/enable"], ["POST s/versions/1/disable"], ["POST s/versions/2/undelete"]],
+    [["POST s/versions/2/undelete", "POST s/versions/2/enable"]],
+    [["POST s/versions/2/undelete", "POST s/versions/2/deprecate", "DELETE s/versions/2"]],
+    [["DELETE user", "DELETE s"], ["POST s/versions/3/undelete"], ["POST s/versions/3/enable", "POST user/versions/1/undelete"]],
+])
+def test_a_watch_follows_states_and_undeletes_without_taking_an_id_away(stated, start, rounds):
+    target = start(REGISTRAR_ID_RANGE="1000-1999")
+    assert follow(stated, target, Front(target), *rounds) == []
+
+
+def test_a_target_without_undelete_gets_the_version_anew(source, start):
+    for schema in (A, B):
+        source.register("s", schema)
+    source.must("DELETE", "/subjects/s/versions/1")
+    target = start(REGISTRAR_ID_RANGE="1000-1999")
+    unknown = 404, {"error_code": 404, "message": "HTTP 404 Not Found"}
+    front = Front(target, lambda call: unknown if "/state" in call.path or "/undelete" in call.path else call.forward())
+    assert follow(source, target, front, ["POST s/versions/1/undelete"]) == ["/subjects/s/versions/1?permanent=true"]
 
 
 def test_apply_neither_registers_nor_enables_a_disabled_version(source, target):

@@ -146,8 +146,11 @@ async fn follow(session: &mut Session<'_>) -> Result<Round, Failure> {
 }
 
 fn print_preflight(output: Output, plan: &ImportPlan) -> Result<(), Failure> {
-    let (versions, deletes, settings) =
-        (plan.writes.len(), plan.soft_deletes.len() + plan.removals.len(), plan.settings.len() + plan.modes.len());
+    let (versions, deletes, settings) = (
+        plan.writes.len() + plan.undeletes.len(),
+        plan.soft_deletes.len() + plan.removals.len(),
+        plan.settings.len() + plan.modes.len(),
+    );
     let summary = format!(
         "to write: {versions} versions, {deletes} deletes, {settings} settings; conflicts: {}",
         plan.conflicts.len()

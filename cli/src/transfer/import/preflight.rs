@@ -23,6 +23,8 @@ pub(super) struct ImportPlan {
     /// The subjects to switch to IMPORT.
     pub(super) switches: BTreeSet<Subject>,
     pub(super) writes: BTreeSet<VersionKey>,
+    /// Versions that a watch has soft-deleted, and the source has undeleted since.
+    pub(super) undeletes: BTreeSet<VersionKey>,
     /// Versions that get the state of the source.
     pub(super) states: BTreeSet<VersionKey>,
     pub(super) soft_deletes: BTreeSet<VersionKey>,
@@ -40,7 +42,7 @@ impl ImportPlan {
 
     /// Returns a version for each write that it gets, the removals left aside.
     pub(super) fn changed_versions(&self) -> impl Iterator<Item = &VersionKey> {
-        self.writes.iter().chain(&self.states).chain(&self.soft_deletes)
+        self.writes.iter().chain(&self.undeletes).chain(&self.states).chain(&self.soft_deletes)
     }
 }
 
@@ -51,6 +53,8 @@ pub(super) struct Preflight<'a> {
     pub(super) journal: &'a mut Journal,
     /// Whether permanent deletes of the source are repeated.
     pub(super) follows: bool,
+    /// Whether the target can undelete. If not, the version is removed and written again, and its id is missing in between.
+    pub(super) can_undelete: bool,
 }
 
 impl Preflight<'_> {
@@ -82,12 +86,14 @@ impl Preflight<'_> {
         let (wanted, found) = (self.source.versions.get(key), self.target.versions.get(key));
         let mark = Mark::version(key, found);
         let (is_known, is_expected) = (self.journal.knows(&mark), self.journal.expects(&mark));
+        let may_undelete = self.follows && is_expected && self.can_undelete;
         match (wanted, found) {
             (Some(wanted), Some(found)) if wanted.agrees_with(found) => {
                 self.journal.settle(mark);
             }
             _ if self.follows && is_known && !is_expected => return Err(CHANGED.to_owned()),
-            (Some(wanted), Some(found)) if wanted.is_same_schema(found) && !found.deleted => {
+            (Some(wanted), Some(found)) if wanted.is_same_schema(found) && (!found.deleted || may_undelete) => {
+                plan.undeletes.extend(found.deleted.then(|| key.clone()));
                 plan.states.extend((wanted.state != found.state).then(|| key.clone()));
                 plan.soft_deletes.extend(wanted.deleted.then(|| key.clone()));
             }
@@ -165,7 +171,9 @@ impl Preflight<'_> {
     /// Returns the subjects in conflict, and drops their changes. A version is dropped, too, if a reference would mean another schema.
     fn leave_out_conflicts(&self, plan: &mut ImportPlan) -> BTreeSet<Subject> {
         let blocked: BTreeSet<_> = plan.conflicts.iter().map(|conflict| conflict.subject.clone()).collect();
-        for changes in [&mut plan.writes, &mut plan.states, &mut plan.soft_deletes, &mut plan.removals] {
+        for changes in
+            [&mut plan.writes, &mut plan.undeletes, &mut plan.states, &mut plan.soft_deletes, &mut plan.removals]
+        {
             changes.retain(|key| !blocked.contains(&key.subject));
         }
         let mut sound = BTreeSet::new();

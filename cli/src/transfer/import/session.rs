@@ -63,7 +63,15 @@ impl<'a> Session<'a> {
         }
         let (source, mapping, follows) = (&wanted.inventory, &self.flags.mapping, self.flags.watch.is_some());
         let faults = [wanted.faults.clone(), soundness::check(source)].concat();
-        *plan = Preflight { source, target, mapping, journal: &mut self.journal, follows }.plan(&faults);
+        let mut preflight = |can_undelete| {
+            Preflight { source, target, mapping, journal: &mut self.journal, follows, can_undelete }.plan(&faults)
+        };
+        *plan = preflight(true);
+        if let Some(key) = plan.undeletes.first()
+            && !writer::can_undelete(&self.api, key).await?
+        {
+            *plan = preflight(false);
+        }
         Ok(())
     }
 

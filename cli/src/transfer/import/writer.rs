@@ -26,6 +26,11 @@ pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> 
         .map(drop)
 }
 
+/// Returns whether the registry has the calls for states and undeletes, which are registrar's own. `key` is a version that it has.
+pub(super) async fn can_undelete(api: &Api, key: &VersionKey) -> Result<bool, Failure> {
+    Ok(api.find_if_supported(&format!("{}/state?deleted=true", version_path(key))).await?.is_some())
+}
+
 /// Writes versions and settings.
 ///
 /// Soft deletes follow all versions, because a new version drops a soft-deleted one with its id (rest-api.md §6.1 C15). But a
@@ -42,6 +47,9 @@ pub(super) async fn write(api: &Api, plan: &ImportPlan, source: &Inventory) -> R
         if plan.writes.contains(key) {
             write_version(api, plan, source, key).await?;
         }
+        if plan.undeletes.contains(key) {
+            api.change(Method::POST, &format!("{}/undelete", version_path(key)), json!({})).await?;
+        }
         if plan.states.contains(key) {
             // A target without states answers 404. The comparison at the end then names the difference.
             let body = json!({ "state": source.versions[key].state });
@@ -50,7 +58,8 @@ pub(super) async fn write(api: &Api, plan: &ImportPlan, source: &Inventory) -> R
         if early.contains(key) { api.delete(&version_path(key)).await } else { Ok(()) }
     };
     let waves = waves(source);
-    let is_copied = |key: &VersionKey| plan.writes.contains(key) || plan.states.contains(key) || early.contains(key);
+    let is_copied =
+        |key: &VersionKey| [&plan.writes, &plan.undeletes, &plan.states, &early].iter().any(|keys| keys.contains(key));
     api.workers.in_waves("copying", only(waves.iter(), is_copied), copy).await?;
     let late = only(waves.iter().rev(), |key| plan.soft_deletes.contains(key) && !early.contains(key));
     api.workers.in_waves("soft-deleting", late, async |key| api.delete(&version_path(key)).await).await?;
