@@ -1,9 +1,11 @@
 # The REST API of template.yaml as a Terraform module, over the zips of a release: docs/DEPLOY-BUILT.md.
 
 terraform {
-  required_version = ">= 1.9"
+  # ui_key.tf needs write-only arguments, which came with 1.11, and the ephemeral password, which came with random 3.7.
+  required_version = ">= 1.11"
   required_providers {
-    aws = { source = "hashicorp/aws", version = "~> 6.0" }
+    aws    = { source = "hashicorp/aws", version = "~> 6.0" }
+    random = { source = "hashicorp/random", version = "~> 3.7" }
   }
 }
 

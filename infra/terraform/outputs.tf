@@ -12,6 +12,11 @@ output "pages_url" {
   value       = var.ui ? coalesce(var.ui_url, "${local.url}/ui") : null
 }
 
+output "ui_key_arn" {
+  description = "The secret that signs the sessions of the pages, if ui is true."
+  value       = var.ui ? local.ui_key_arn : null
+}
+
 output "table_name" {
   description = "For registrar keys create --table."
   value       = local.table_name

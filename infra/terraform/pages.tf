@@ -11,7 +11,7 @@ locals {
   ])
 
   page_environment = {
-    REGISTRAR_UI_KEY_ARN       = var.ui_key_arn
+    REGISTRAR_UI_KEY_ARN       = local.ui_key_arn
     REGISTRAR_UI_URL           = var.ui_url
     REGISTRAR_UI_DASHBOARD_URL = var.ui_dashboard_url
   }
@@ -20,7 +20,7 @@ locals {
     ReadUiKey = {
       Effect   = "Allow"
       Action   = "secretsmanager:GetSecretValue"
-      Resource = var.ui_key_arn
+      Resource = local.ui_key_arn
     }
     # Strangers reach this function, so a flaw in it must not give them a key or a role.
     NoKeysOrPolicy = {

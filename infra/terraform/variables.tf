@@ -139,12 +139,12 @@ variable "ui" {
 }
 
 variable "ui_key_arn" {
-  description = "A secret of at least 32 random bytes that signs the sessions. The module generates none, since its state would hold the value."
+  description = "Your own secret of at least 32 random bytes that signs the sessions. If empty, the module generates one."
   type        = string
   default     = ""
   validation {
-    condition     = !var.ui || (can(regex("^arn:[^*?]+$", var.ui_key_arn)) && !contains(var.secret_arns, var.ui_key_arn))
-    error_message = "ui needs the ARN of a secret, without wildcards. It must not be in secret_arns, which every function may read."
+    condition     = can(regex("^(arn:[^*?]+)?$", var.ui_key_arn)) && !contains(var.secret_arns, var.ui_key_arn)
+    error_message = "Give the ARN of a secret, without wildcards. It must not be in secret_arns, which every function may read."
   }
 }
 

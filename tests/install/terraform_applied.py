@@ -1,9 +1,10 @@
 """Validates the Terraform module, applies it to a mocked provider, and compares the result with template.yaml.
 
-It needs `terraform` and its AWS provider, so it is no stage of tests/run. Arguments are for `terraform init`.
+Then terraform_ui_key.py applies its secret to moto. It needs `terraform` and the module's providers. Arguments are for `terraform init`.
 """
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -13,22 +14,27 @@ from pathlib import Path
 os.environ["AWS_DEFAULT_REGION"] = "us-east-1"
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from deploy.stack import KEK_KEYS, KEYS, SECRET, Stack
+from install import terraform_ui_key
 from install.terraform_parsed import as_parameter, parameter_name, routes_of, statements_of
 from serve.checks import Checks
 from serve.paths import ROOT
 
 CODE = {"code_bucket": "bucket", "code_key_prefix": "v1/", "existing_table": "schemas"}
 UI_KEY = SECRET + "-pages"
+# As in mocks.tftest.hcl.
+GENERATED_UI_KEY = "arn:aws:secretsmanager:us-east-1:111122223333:secret:generated"
 RUNS = {
     "default": {},
     "private_iam": {"access": "iam", "vpc_endpoint_ids": ["vpce-0a", "vpce-0b"], "throttling_rate": 7},
     "secrets": {"allowed_cidrs": ["203.0.113.0/24", "10.0.0.0/8"], "secret_arns": [SECRET], "issuers": "[]", "anonymous_read": True,
                 "kms_data_keys": KEYS["KmsDataKeys"], "kms_key_arn": KEYS["KmsKeyArn"], "kek_kms_key_arns": KEK_KEYS},
-    "pages": {"ui": True, "ui_key_arn": UI_KEY, "ui_dashboard_url": "https://b.example/#c", "kek_kms_key_arns": KEK_KEYS},
+    "pages": {"ui": True, "ui_dashboard_url": "https://b.example/#c", "kek_kms_key_arns": KEK_KEYS},
     "pages_iam": {"ui": True, "ui_key_arn": UI_KEY, "ui_url": "https://a.example/ui", "access": "iam", "issuers": "[]"},
 }
 REFUSED = {"allowed_cidrs": [], "access": "open", "secret_arns": ["*"], "existing_table": "*", "ui_url": "http://a/ui",
            "ui_dashboard_url": "http://b"}
+# Terraform does not validate ui_key_arn if secret_arns is invalid, so these have their own runs.
+REFUSED_UI_KEYS = {"wildcard_ui_key": {"ui_key_arn": "arn:*"}, "shared_ui_key": {"ui_key_arn": UI_KEY, "secret_arns": [UI_KEY]}}
 checks = Checks()
 
 
@@ -37,35 +43,41 @@ def run_block(name, variables, *more):
     return "\n".join(['run "%s" {' % name, *more, "variables {", *lines, "}", "}", ""])
 
 
-def applied():
+def prepare(folder):
+    shutil.copytree(ROOT / "infra/terraform", folder, dirs_exist_ok=True)
+    for command in (["fmt", "-check"], ["init", *sys.argv[1:]]):
+        subprocess.run(["terraform", *command, "-no-color"], cwd=folder, check=True)
+    # `init` has just computed the hashes. With them, every later command hashes the AWS provider again, which has up to 1.3 GB.
+    lock = Path(folder, ".terraform.lock.hcl")
+    lock.write_text(re.sub(r"hashes = \[[^]]*\]", "", lock.read_text()))
+    subprocess.run(["terraform", "validate", "-no-color"], cwd=folder, check=True)
+
+
+def applied(folder):
     """Returns the state after each run."""
     blocks = [Path(__file__).with_name("mocks.tftest.hcl").read_text(),
               run_block("own_table", {"existing_table": ""}, "command = plan"),
               run_block("refused", REFUSED, "command = plan", "expect_failures = [var.%s]" % ", var.".join(REFUSED)),
-              run_block("no_ui_key", {"ui": True}, "command = plan", "expect_failures = [var.ui_key_arn]"),
+              *(run_block(*run, "command = plan", "expect_failures = [var.ui_key_arn]") for run in REFUSED_UI_KEYS.items()),
               *(run_block(*run) for run in RUNS.items())]
-    with tempfile.TemporaryDirectory() as folder:
-        shutil.copytree(ROOT / "infra/terraform", folder, dirs_exist_ok=True)
-        for command in (["fmt", "-check"], ["init", *sys.argv[1:]], ["validate"]):
-            subprocess.run(["terraform", *command, "-no-color"], cwd=folder, check=True)
-        Path(folder, "all.tftest.hcl").write_text("".join(blocks))
-        done = subprocess.run(["terraform", "test", "-json", "-verbose"], cwd=folder, stdout=subprocess.PIPE)
+    Path(folder, "all.tftest.hcl").write_text("".join(blocks))
+    done = subprocess.run(["terraform", "test", "-json", "-verbose"], cwd=folder, stdout=subprocess.PIPE)
     events = [json.loads(line) for line in done.stdout.splitlines()]
     checks.true(done.returncode == 0, "terraform test", str([event["diagnostic"] for event in events if "diagnostic" in event]))
     return {event["@testrun"]: event["test_state"] for event in events if "test_state" in event}
-
-
-def with_ui_key(part):
-    """Puts the secret that the module is given in the place of the one that the template generates."""
-    return json.loads(json.dumps(part).replace("<UiKey>", UI_KEY))
 
 
 def compare(run, state):
     def equal(got, want, what):
         checks.equal(got, want, "%s: %s" % (run, what))
 
+    def with_ui_key(part):
+        """Puts the module's secret in the place of the template's."""
+        return json.loads(json.dumps(part).replace("<UiKey>", RUNS[run].get("ui_key_arn", GENERATED_UI_KEY)))
+
     made = {resource["address"]: resource["values"] for resource in state["root_module"]["resources"]}
     stack = Stack("default", **{parameter_name(key): as_parameter(value) for key, value in (CODE | RUNS[run]).items()})
+    equal("aws_secretsmanager_secret.ui_key[0]" in made, "ui" in RUNS[run] and "ui_key_arn" not in RUNS[run], "whether a secret is generated")
     api = made["aws_api_gateway_rest_api.this"]
     body = json.loads(api["body"])
     equal(routes_of(body), routes_of(stack.body), "function and authorization of each route")
@@ -85,7 +97,10 @@ def compare(run, state):
 
 
 if __name__ == "__main__":
-    states = applied()
-    for name in RUNS:
-        compare(name, states[name])
+    with tempfile.TemporaryDirectory() as module:
+        prepare(module)
+        states = applied(module)
+        for name in RUNS:
+            compare(name, states[name])
+        checks.run(lambda: terraform_ui_key.run(checks, Path(module), CODE))
     checks.finish("terraform")

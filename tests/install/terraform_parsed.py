@@ -47,7 +47,7 @@ def check_tables(checks, local, defaults):
     values = {"${var.%s}" % name: stack.values[parameter_name(name)] for name in defaults} | {
         "${var.secret_arns}": [SECRET], "${var.allowed_cidrs}": defaults["allowed_cidrs"], "${local.table_name}": "schemas",
         "${var.kek_kms_key_arns}": KEK_KEYS, '${join(",", var.kek_kms_key_arns)}': ",".join(KEK_KEYS),
-        "${var.ui_key_arn}": "<UiKey>", "${local.table_arn}": "arn:aws:dynamodb:us-east-1:111122223333:table/schemas"}
+        "${local.ui_key_arn}": "<UiKey>", "${local.table_arn}": "arn:aws:dynamodb:us-east-1:111122223333:table/schemas"}
     local = filled(local, values)
     routes = {(path, *method) for group in local["routes"] + local["page_routes"]
               for path in group["paths"] for method in group["methods"].items()}
