@@ -1,6 +1,6 @@
 """Validates the Terraform module, applies it to a mocked provider, and compares the result with template.yaml.
 
-Then terraform_ui_key.py applies its secret to moto. It needs `terraform` and the module's providers. Arguments are for `terraform init`.
+Then terraform_ui_key.py applies its secret to moto. `tests/run terraform` installs the programs. Arguments are for `terraform init`.
 """
 import json
 import os
