@@ -44,6 +44,7 @@
 //! | outlines, changes by field, lints | `review/`; `outline.rs` of the language |
 //! | what a search finds; its hints | `search/`; `name_tree.rs` of the language |
 //! | JSON as text | `json_text/` |
+//! | which versions a check regards; reserved fields | `succession.rs` |
 //! | how much a check may take | `budget.rs` |
 //!
 //! # Where its test goes
@@ -74,6 +75,7 @@ mod reported;
 pub mod review;
 mod schema;
 pub mod search;
+pub mod succession;
 mod tags;
 
 pub use budget::{BYTES_PER_STEP, Budget, DEFAULT_STEPS, Exceeded};

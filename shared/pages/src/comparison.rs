@@ -1,14 +1,33 @@
 //! A schema compared with earlier versions in both directions, by the code that the registry uses.
 
 use crate::api::Api;
-use crate::api::answers::StoredVersion;
+use crate::api::answers::{StoredVersion, Summary};
 use crate::error::PageError;
 use registrar_formats::review::{Direction, field_at, remedy};
+use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
 use registrar_formats::{Budget, Schema, Strictness, compatibility_within};
-use registrar_model::{Level, Policy, Subject};
+use registrar_model::{Level, Metadata, Policy};
 
-/// Most versions that one page compares. Each is a call, and a schema to parse.
-pub(crate) const MOST_COMPARED: usize = 100;
+/// Most versions that one comparison reads. Each is a call, and a schema to parse.
+const MOST_READ: usize = 100;
+
+/// The members of a configuration that decide a verdict, besides its level.
+#[derive(Clone, Copy)]
+pub(crate) struct CheckRules<'a> {
+    pub(crate) policy: Policy,
+    pub(crate) group: Option<&'a str>,
+    pub(crate) validates_fields: bool,
+}
+
+/// The question whether a schema may follow a version and those below it.
+#[derive(Clone, Copy)]
+pub(crate) struct Question<'a> {
+    pub(crate) schema: &'a Schema,
+    pub(crate) metadata: Option<&'a Metadata>,
+    pub(crate) summary: &'a Summary,
+    pub(crate) follows: u32,
+    pub(crate) rules: CheckRules<'a>,
+}
 
 /// A reason why one schema cannot read what the other wrote.
 pub(crate) struct Obstacle {
@@ -22,9 +41,18 @@ pub(crate) struct Obstacle {
     pub(crate) remedy: Option<String>,
 }
 
+/// The reason why the registry does not compare a version.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Skip {
+    Deleted,
+    Disabled,
+    OtherGroup,
+}
+
 /// The verdict for one level.
 pub(crate) enum Verdict<'a> {
     Compatible,
+    /// Without obstacles if only reserved fields are the reason.
     Incompatible(Vec<&'a Obstacle>),
     /// No obstacle was found, but not all versions were compared, for this reason.
     Undecided(&'a str),
@@ -34,65 +62,94 @@ pub(crate) enum Verdict<'a> {
 pub(crate) struct Comparison {
     /// The versions that were compared, newest first.
     pub(crate) compared: Vec<u32>,
+    /// The versions that were passed over, newest first.
+    pub(crate) skipped: Vec<(u32, Skip)>,
+    /// The registry's messages about reserved fields. They hold for NONE, too.
+    pub(crate) reserved: Vec<String>,
     /// In each direction, those of the newest version that has any.
-    pub(crate) obstacles: Vec<Obstacle>,
-    /// Why the comparison ended before the oldest version.
-    pub(crate) cut: Option<String>,
+    obstacles: Vec<Obstacle>,
+    /// Why the comparison ended before it had a verdict.
+    cut: Option<String>,
 }
 
 impl Comparison {
-    /// Compares `new` with versions of a subject, which are given newest first.
-    pub(crate) async fn of(
-        api: Api<'_>,
-        new: &Schema,
-        (subject, earlier): (&Subject, &[u32]),
-        policy: Policy,
-    ) -> Result<Self, PageError> {
+    /// Compares the versions that `level` regards. The result serves all levels that are as transitive as `level`.
+    pub(crate) async fn of(api: Api<'_>, question: Question<'_>, level: Level) -> Result<Self, PageError> {
+        let Question { schema, metadata, summary, follows, rules } = question;
         api.visit.admit(usize::MAX).await;
         let (mut comparison, mut budget) = (Self::default(), Budget::new(api.visit.settings().max_check_steps));
-        for &version in earlier.iter().take(MOST_COMPARED) {
-            let directions = [Direction::Backward, Direction::Forward].into_iter();
-            let open: Vec<_> = directions.filter(|direction| !comparison.has_obstacle(*direction)).collect();
+        let (mut read, mut newest_metadata) = (0, None);
+        let below = summary.versions.iter().rev().copied().filter(|other| *other < follows);
+        for version in std::iter::once(follows).chain(below) {
+            let open = comparison.open_directions(level);
             if open.is_empty() {
-                return Ok(comparison);
+                break;
             }
-            let old = api.version(subject, version).await?;
-            match obstacles(api, &mut budget, new, &old, &open, policy).await {
-                Ok(found) => comparison.obstacles.extend(found),
-                Err(error) if error.status.is_client_error() => {
-                    comparison.cut = Some(error.message);
-                    return Ok(comparison);
-                }
-                Err(error) => return Err(error),
+            if let Some(skip) = skip_for_state(summary, version, level) {
+                comparison.skipped.push((version, skip));
+                continue;
             }
-            comparison.compared.push(version);
+            if read == MOST_READ {
+                comparison.cut =
+                    Some("Only the newest hundred versions were read. The page Check compares all.".into());
+                break;
+            }
+            let old = api.version(&summary.subject, version).await?;
+            let old_metadata = old.content.properties();
+            if rules.group.is_none_or(|group| is_same_group(group, metadata, old_metadata.as_ref())) {
+                comparison.add(version, obstacles(api, &mut budget, schema, &old, &open, rules.policy).await)?;
+            } else {
+                comparison.skipped.push((version, Skip::OtherGroup));
+            }
+            if read == 0 {
+                newest_metadata = old_metadata;
+            }
+            read += 1;
         }
-        comparison.cut = (earlier.len() > MOST_COMPARED)
-            .then(|| "Only the newest hundred versions were compared. The page Check compares all.".to_owned());
+        if rules.validates_fields {
+            comparison.reserved = reserved_fields(schema, metadata, newest_metadata.as_ref());
+        }
         Ok(comparison)
     }
 
-    fn has_obstacle(&self, direction: Direction) -> bool {
-        self.obstacles.iter().any(|obstacle| obstacle.direction == direction)
+    /// Returns the directions in which one more version could change the verdict.
+    fn open_directions(&self, level: Level) -> Vec<Direction> {
+        let goes_on = self.cut.is_none() && (level.is_transitive() || self.compared.is_empty());
+        let is_open = |direction: &Direction| goes_on && self.obstacles.iter().all(|one| one.direction != *direction);
+        [Direction::Backward, Direction::Forward].into_iter().filter(is_open).collect()
     }
 
-    /// A level that is not transitive looks at the newest version alone.
+    fn add(&mut self, version: u32, found: Result<Vec<Obstacle>, PageError>) -> Result<(), PageError> {
+        match found {
+            Ok(found) => {
+                self.obstacles.extend(found);
+                self.compared.push(version);
+            }
+            Err(error) if error.status.is_client_error() => self.cut = Some(error.message),
+            Err(error) => return Err(error),
+        }
+        Ok(())
+    }
+
     pub(crate) fn verdict(&self, level: Level) -> Verdict<'_> {
-        let counts = |obstacle: &&Obstacle| {
-            let is_checked = match obstacle.direction {
-                Direction::Backward => level.checks_backward(),
-                Direction::Forward => level.checks_forward(),
-            };
-            is_checked && (level.is_transitive() || self.compared.first() == Some(&obstacle.against))
+        let counts = |obstacle: &&Obstacle| match obstacle.direction {
+            Direction::Backward => level.checks_backward(),
+            Direction::Forward => level.checks_forward(),
         };
         let counted: Vec<_> = self.obstacles.iter().filter(counts).collect();
-        let needs_more = level != Level::None && (level.is_transitive() || self.compared.is_empty());
         match &self.cut {
-            _ if !counted.is_empty() => Verdict::Incompatible(counted),
-            Some(why) if needs_more => Verdict::Undecided(why),
+            _ if !counted.is_empty() || !self.reserved.is_empty() => Verdict::Incompatible(counted),
+            Some(why) if level != Level::None => Verdict::Undecided(why),
             _ => Verdict::Compatible,
         }
     }
+}
+
+fn skip_for_state(summary: &Summary, version: u32, level: Level) -> Option<Skip> {
+    if summary.deleted_versions.contains(&version) {
+        return Some(Skip::Deleted);
+    }
+    (!regards_disabled(level) && summary.disabled_versions.contains(&version)).then_some(Skip::Disabled)
 }
 
 async fn obstacles(

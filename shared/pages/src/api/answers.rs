@@ -1,6 +1,6 @@
 //! The members of answers that pages use. `docs/openapi.json` says what each means.
 
-use registrar_model::{Reference, SchemaType, Subject};
+use registrar_model::{Metadata, Reference, SchemaType, Subject};
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
@@ -88,6 +88,15 @@ pub(crate) struct Content {
     pub(crate) metadata: Option<Value>,
     pub(crate) rule_set: Option<Value>,
     pub(crate) guid: Option<String>,
+}
+
+impl Content {
+    /// Returns the metadata with nothing but its properties.
+    pub(crate) fn properties(&self) -> Option<Metadata> {
+        let properties = self.metadata.as_ref()?["properties"].as_object()?.iter();
+        let properties = properties.filter_map(|(name, text)| Some((name.as_str().into(), text.as_str()?.to_owned())));
+        Some(Metadata { properties: properties.collect(), ..Metadata::default() })
+    }
 }
 
 /// `Schema`

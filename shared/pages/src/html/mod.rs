@@ -14,3 +14,4 @@ pub(crate) mod links;
 pub(crate) mod notice;
 pub(crate) mod time;
 pub(crate) mod tree;
+pub(crate) mod verdicts;

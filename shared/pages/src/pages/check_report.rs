@@ -4,7 +4,7 @@ use super::difference;
 use super::posted::Posted;
 use crate::api::answers::{Summary, Validation};
 use crate::api::{found, permitted, route};
-use crate::comparison::{Comparison, Verdict};
+use crate::comparison::{CheckRules, Comparison, Question, Verdict};
 use crate::error::PageError;
 use crate::html::controls::table;
 use crate::html::notice::{badge, part};
@@ -161,7 +161,7 @@ async fn details(
     let (subject, Some(latest)) = (&summary.subject, summary.latest_version) else { return Ok(Markup::default()) };
     let schema = page.api.parsed(subject.context(), &posted.content(page)?, Strictness::Existing).await?;
     let remedies = if validation.is_compatible == Some(false) {
-        remedies(page, &schema, summary, latest).await?
+        remedies(page, &schema, summary).await?
     } else {
         Markup::default()
     };
@@ -173,16 +173,15 @@ async fn details(
     })
 }
 
-/// Empty where this page cannot tell which versions the registry has compared.
-async fn remedies(page: &Page<'_>, schema: &Schema, summary: &Summary, latest: u32) -> Result<Markup, PageError> {
-    let config = difference::config(page, &summary.subject).await?;
-    let level = config["compatibilityLevel"].as_str().and_then(Level::parse);
-    let Some(level) = level.filter(|_| config.get("compatibilityGroup").is_none()) else {
-        return Ok(Markup::default());
-    };
-    let earlier = if level.is_transitive() { summary.versions.iter().rev().copied().collect() } else { vec![latest] };
+/// Empty where this page cannot tell which versions the registry has compared. A registration completes the metadata, so
+/// the group and the reserved fields of the schema are not known here. The registry's messages regard both.
+async fn remedies(page: &Page<'_>, schema: &Schema, summary: &Summary) -> Result<Markup, PageError> {
+    let config = difference::config(page, &summary.subject).await?.unwrap_or_default();
+    let rules = CheckRules { validates_fields: false, ..difference::rules(page, &config) };
+    let level = config["compatibilityLevel"].as_str().and_then(Level::parse).filter(|_| rules.group.is_none());
+    let (Some(level), Some(&follows)) = (level, summary.versions.last()) else { return Ok(Markup::default()) };
     let comparison =
-        Comparison::of(page.api, schema, (&summary.subject, &earlier), difference::policy(&config)).await?;
+        Comparison::of(page.api, Question { schema, metadata: None, summary, follows, rules }, level).await?;
     let Verdict::Incompatible(obstacles) = comparison.verdict(level) else { return Ok(Markup::default()) };
     Ok(html! {
         h2 { "What " (level.name()) " would accept" }

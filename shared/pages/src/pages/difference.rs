@@ -4,11 +4,11 @@ use super::in_force;
 use crate::address::PageName;
 use crate::api::answers::{StoredVersion, Summary};
 use crate::api::{permitted, route};
-use crate::comparison::{Comparison, Verdict};
+use crate::comparison::{CheckRules, Comparison, Question};
 use crate::error::PageError;
 use crate::html::controls::{hidden, select, table};
-use crate::html::notice::{badge, part};
-use crate::html::{changes, code, command, links};
+use crate::html::notice::part;
+use crate::html::{changes, code, command, links, verdicts};
 use crate::outline;
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
@@ -72,13 +72,17 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     ))
 }
 
-/// The configuration in force; empty if the visitor may not read it.
-pub(crate) async fn config(page: &Page<'_>, subject: &Subject) -> Result<Value, PageError> {
-    Ok(permitted(in_force::value(page, "/config", subject).await)?.unwrap_or_default())
+/// The configuration in force; `None` if the visitor may not read it.
+pub(crate) async fn config(page: &Page<'_>, subject: &Subject) -> Result<Option<Value>, PageError> {
+    permitted(in_force::value(page, "/config", subject).await)
 }
 
-pub(crate) fn policy(config: &Value) -> Policy {
-    config["compatibilityPolicy"].as_str().and_then(Policy::parse).unwrap_or(Policy::Strict)
+pub(crate) fn rules<'a>(page: &Page<'_>, config: &'a Value) -> CheckRules<'a> {
+    CheckRules {
+        policy: config["compatibilityPolicy"].as_str().and_then(Policy::parse).unwrap_or(Policy::Strict),
+        group: config["compatibilityGroup"].as_str(),
+        validates_fields: config["validateFields"].as_bool().unwrap_or(page.visit.settings().validate_fields),
+    }
 }
 
 /// The changes by field from a stored version to a schema.
@@ -105,45 +109,15 @@ async fn judged(
     old: &StoredVersion,
     new: &StoredVersion,
 ) -> Result<Markup, PageError> {
-    let subject = &summary.subject;
-    let config = config(page, subject).await?;
-    let schema = page.api.parsed(subject.context(), &new.content, Strictness::Existing).await?;
-    let below = summary.versions.iter().rev().copied().filter(|other| *other < old.version);
-    let earlier: Vec<_> = [old.version].into_iter().chain(below).collect();
-    let comparison = Comparison::of(page.api, &schema, (subject, &earlier), policy(&config)).await?;
-    let row = |&level: &Level| {
-        let in_force = summary.compatibility_level.as_deref() == Some(level.name());
-        let (verdict, why) = match comparison.verdict(level) {
-            Verdict::Compatible => (
-                "compatible",
-                html! {
-                    (promise(level))
-                },
-            ),
-            Verdict::Undecided(why) => (
-                "undecided",
-                html! {
-                    samp { (why) }
-                },
-            ),
-            Verdict::Incompatible(obstacles) => (
-                "incompatible",
-                html! {
-                    details open[in_force] {
-                        summary { "Why" }
-                        (changes::obstacles(page, subject, &obstacles))
-                    }
-                },
-            ),
-        };
-        [
-            html! {
-                code { (level.name()) }
-                @if in_force { " " (badge("in force")) }
-            },
-            badge(verdict),
-            why,
-        ]
+    let schema = page.api.parsed(summary.subject.context(), &new.content, Strictness::Existing).await?;
+    let verdicts = if let Some(config) = config(page, &summary.subject).await? {
+        let (metadata, rules) = (new.content.properties(), rules(page, &config));
+        let metadata = metadata.as_ref();
+        by_level(page, Question { schema: &schema, metadata, summary, follows: old.version, rules }).await?
+    } else {
+        html! {
+            p.notice { "The verdicts depend on the configuration of the subject, which you may not read." }
+        }
     };
     Ok(html! {
         h2 { "By field" }
@@ -160,22 +134,24 @@ async fn judged(
             }
         }
         h2 { "Verdicts" }
-        (table("Verdicts", ["Level", "Verdict", "Reason"], Level::ALL.iter().map(row)))
-        p.muted {
-            "Each says whether the new version could follow the old one. "
-            "A transitive level also compares the live versions below the old one."
-            @if config.get("compatibilityGroup").is_some() {
-                " This subject has compatibility groups, which are not regarded here."
-            }
-        }
+        (verdicts)
     })
 }
 
-fn promise(level: Level) -> &'static str {
-    match (level.checks_backward(), level.checks_forward()) {
-        (true, true) => "Each reads the data of the other. Upgrade in any order.",
-        (true, false) => "The new schema reads old data. Upgrade consumers first.",
-        (false, true) => "Old readers read new data. Upgrade producers first.",
-        (false, false) => "Nothing is compared.",
-    }
+async fn by_level(page: &Page<'_>, question: Question<'_>) -> Result<Markup, PageError> {
+    let with_one = Comparison::of(page.api, question, Level::Full).await?;
+    let with_all = Comparison::of(page.api, question, Level::FullTransitive).await?;
+    let row = |&level: &Level| {
+        let is_in_force = question.summary.compatibility_level.as_deref() == Some(level.name());
+        let comparison = if level.is_transitive() { &with_all } else { &with_one };
+        verdicts::row(page, &question.summary.subject, comparison, (level, is_in_force))
+    };
+    Ok(html! {
+        (table("Verdicts", ["Level", "Verdict", "Reason"], Level::ALL.iter().map(row)))
+        p.muted {
+            "Each says whether the new version could follow the old one. "
+            "A transitive level also compares the live versions below the old one. "
+            "Content rules are applied only by the page Check."
+        }
+    })
 }

@@ -6,12 +6,10 @@ use crate::reading::{AT_A_TIME, no_content};
 use crate::scheduler::LIGHT_STEPS;
 use crate::schema::Candidate;
 use crate::{Registry, RegistryError};
-use registrar_formats::{Budget, Schema};
+use registrar_formats::Budget;
+use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
 use registrar_model::{Level, SchemaContent, Subject};
 use registrar_store::VersionRow;
-use std::collections::BTreeSet;
-
-const RESERVED: &str = "confluent:reserved";
 
 impl Registry {
     /// Why `candidate` may not follow `earlier_versions` (oldest first); without messages if it may. Only a transitive level
@@ -24,24 +22,24 @@ impl Registry {
         config: &EffectiveConfig,
     ) -> Result<Conflict, RegistryError> {
         let mut messages = Vec::new();
-        if !config.level.is_transitive() {
+        let own = candidate.content.metadata.as_ref();
+        if !regards_disabled(config.level) {
             earlier_versions.retain(|row| !row.state.is_disabled());
         }
         if config.validate_fields {
             let old = match earlier_versions.last_mut() {
                 Some(newest) => {
                     self.fill_content(subject.context(), newest).await?;
-                    Some(newest.content.clone().ok_or_else(|| no_content(newest))?)
+                    newest.content.as_ref().ok_or_else(|| no_content(newest))?.metadata.clone()
                 }
                 None => None,
             };
-            messages.extend(reserved_fields(candidate.schema()?, &candidate.content, old.as_ref()));
+            messages.extend(reserved_fields(candidate.schema()?, own, old.as_ref()));
         }
         if let Some(group) = &config.compatibility_group {
-            let group_of = |content: &SchemaContent| content.metadata.as_ref()?.property(group).map(str::to_owned);
-            let own = group_of(&candidate.content);
+            let is_within = |content: &SchemaContent| is_same_group(group, own, content.metadata.as_ref());
             let rows = earlier_versions.iter_mut().map(|row| (subject.context().clone(), row));
-            let mut within = self.with_contents(rows, |content| group_of(content) == own).await?.into_iter();
+            let mut within = self.with_contents(rows, is_within).await?.into_iter();
             earlier_versions.retain(|_| within.next().unwrap_or(false));
         }
         let checked = if config.level.is_transitive() { earlier_versions.len() } else { earlier_versions.len().min(1) };
@@ -126,23 +124,4 @@ impl Registry {
         self.admit_long().await;
         Ok(rules.compare(budget, &new, old)?.shown_if(|| stored.is_readable))
     }
-}
-
-/// Names that `confluent:reserved` keeps free must stay reserved, and free (rest-api.md §6.8.1).
-fn reserved_fields(schema: &Schema, new: &SchemaContent, old: Option<&SchemaContent>) -> Vec<String> {
-    let (new_names, old_names) = (reserved_names(new), old.map(reserved_names).unwrap_or_default());
-    let fields = schema.top_level_fields();
-    let dropped = old_names.difference(&new_names).map(|name| {
-        format!("The new schema has reserved field {name} removed from its metadata which is present in the old schema's metadata.")
-    });
-    let taken = new_names
-        .iter()
-        .filter(|name| fields.contains(name))
-        .map(|name| format!("The new schema has field that conflicts with the reserved field {name}."));
-    dropped.chain(taken).collect()
-}
-
-fn reserved_names(content: &SchemaContent) -> BTreeSet<String> {
-    let names = content.metadata.as_ref().and_then(|metadata| metadata.property(RESERVED)).unwrap_or_default();
-    names.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
 }

@@ -1,0 +1,101 @@
+//! The verdict of a level with its reasons, and the versions that it has not compared.
+
+use super::notice::badge;
+use super::{changes, links};
+use crate::comparison::{Comparison, Skip, Verdict};
+use crate::page::Page;
+use maud::{Markup, html};
+use registrar_model::{Level, Subject};
+
+const SKIPS: [(Skip, &str); 3] = [
+    (Skip::Deleted, "Not compared, as soft-deleted: "),
+    (Skip::Disabled, "Not compared, as disabled: "),
+    (Skip::OtherGroup, "Not compared, as of another compatibility group: "),
+];
+/// Most versions that are named for one reason. The others are counted.
+const MOST_NAMED: usize = 5;
+
+/// Returns the cells of a level: its name, its verdict, the reasons.
+pub(crate) fn row(
+    page: &Page<'_>,
+    subject: &Subject,
+    comparison: &Comparison,
+    (level, is_in_force): (Level, bool),
+) -> [Markup; 3] {
+    let (verdict, why) = match comparison.verdict(level) {
+        Verdict::Compatible => ("compatible", promise(page, subject, comparison, level)),
+        Verdict::Undecided(why) => (
+            "undecided",
+            html! {
+                samp { (why) }
+            },
+        ),
+        Verdict::Incompatible(obstacles) => (
+            "incompatible",
+            html! {
+                details open[is_in_force] {
+                    summary { "Why" }
+                    @for message in &comparison.reserved {
+                        p {
+                            samp { (message) }
+                        }
+                    }
+                    @if !obstacles.is_empty() { (changes::obstacles(page, subject, &obstacles)) }
+                }
+            },
+        ),
+    };
+    [
+        html! {
+            code { (level.name()) }
+            @if is_in_force { " " (badge("in force")) }
+        },
+        badge(verdict),
+        html! {
+            (why)
+            @if level != Level::None { (skipped(page, subject, comparison)) }
+        },
+    ]
+}
+
+fn promise(page: &Page<'_>, subject: &Subject, comparison: &Comparison, level: Level) -> Markup {
+    let promise = match (level.checks_backward(), level.checks_forward()) {
+        (true, true) => "Each reads the data of the other. Upgrade in any order.",
+        (true, false) => "The new schema reads old data. Upgrade consumers first.",
+        (false, true) => "Old readers read new data. Upgrade producers first.",
+        (false, false) => {
+            return html! {
+                "Nothing is compared."
+            };
+        }
+    };
+    html! {
+        @if comparison.compared.is_empty() { "No version is compared." } @else {
+            @if !comparison.skipped.is_empty() { "Compared with " (versions(page, subject, &comparison.compared)) ". " }
+            (promise)
+        }
+    }
+}
+
+fn skipped(page: &Page<'_>, subject: &Subject, comparison: &Comparison) -> Markup {
+    let with = |reason| -> Vec<u32> {
+        comparison.skipped.iter().filter(|(_, skip)| *skip == reason).map(|(version, _)| *version).collect()
+    };
+    html! {
+        @for (numbers, text) in SKIPS.map(|(reason, text)| (with(reason), text)) {
+            @if !numbers.is_empty() {
+                p.muted { (text) (versions(page, subject, &numbers)) "." }
+            }
+        }
+    }
+}
+
+fn versions(page: &Page<'_>, subject: &Subject, numbers: &[u32]) -> Markup {
+    html! {
+        @for (index, number) in numbers.iter().take(MOST_NAMED).enumerate() {
+            @if index > 0 { ", " }
+            (links::version(page, subject, *number))
+        }
+        @if numbers.len() > MOST_NAMED { " and " (numbers.len() - MOST_NAMED) " more" }
+    }
+}
