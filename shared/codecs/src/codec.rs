@@ -51,7 +51,7 @@ impl Codec {
         }
         let parse = || registrar_formats::parse(schema_type, text, references, Strictness::Existing);
         on_deep_stack(|| match parse().map_err(CodecError::of_schema)? {
-            Schema::Avro(schema) => AvroCodec::new(&schema.resolved()).map(Language::Avro),
+            Schema::Avro(schema) => AvroCodec::new(&schema.with_full_names()).map(Language::Avro),
             Schema::Json(schema) => JsonCodec::new(schema.text(), references).map(Language::Json),
             Schema::Protobuf(schema) => ProtobufCodec::new(&schema).map(Language::Protobuf),
             _ => Err(CodecError::of_schema("its language has no codec")),

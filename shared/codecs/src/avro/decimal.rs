@@ -4,10 +4,19 @@ use crate::error::{CodecError, Result};
 use apache_avro::Decimal;
 use apache_avro::schema::{DecimalSchema, InnerDecimalSchema};
 use num_bigint::{BigInt, Sign};
-use serde_json::Number;
+use serde_json::{Number, Value};
+use std::num::NonZeroUsize;
 
 /// The time to print a number grows with the square of its length. A decimal of more precision counts as bytes.
-pub(super) const MAX_DIGITS: usize = 1000;
+const MAX_DIGITS: usize = 1000;
+
+/// Returns precision and scale of a `bytes` or `fixed` type; `None` if it is no valid decimal.
+pub(super) fn precision_and_scale(json: &Value) -> Option<(NonZeroUsize, usize)> {
+    let number = |json: &Value| usize::try_from(json.as_u64()?).ok();
+    let (precision, scale) = (number(&json["precision"])?, json.get("scale").map_or(Some(0), number)?);
+    let is_valid = json["logicalType"] == "decimal" && precision <= MAX_DIGITS && scale <= precision;
+    is_valid.then_some((NonZeroUsize::new(precision)?, scale))
+}
 
 /// Writes a number without an exponent. One that was read as a double may have lost digits if it has many.
 pub(super) fn text_of(number: &Number) -> Result<String> {

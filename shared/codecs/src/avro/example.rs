@@ -1,6 +1,6 @@
 //! An example of an Avro schema. It is made from the schema as JSON, because the library gets no logical types.
 
-use super::decimal::MAX_DIGITS;
+use super::decimal::precision_and_scale;
 use crate::error::{CodecError, Result};
 use crate::example::{Budget, endless, words};
 use crate::limits::BYTES_PER_VALUE;
@@ -11,18 +11,15 @@ const SECONDS_PER_DAY: i64 = 86_400;
 /// No months, one day and no milliseconds.
 const DURATION: &str = "\0\0\0\0\u{1}\0\0\0\0\0\0\0";
 
-/// A type, with the namespace of the names within it.
+/// A type. All its names are full names.
 #[derive(Clone, Copy)]
 struct Type<'a> {
     json: &'a Value,
-    namespace: &'a str,
 }
 
 impl<'a> Type<'a> {
-    fn part(self, json: &'a Value) -> Self {
-        let of_name = json["name"].as_str().and_then(|name| name.rsplit_once('.')).map(|(namespace, _)| namespace);
-        let own = of_name.or(json["namespace"].as_str()).filter(|_| is_named(json));
-        Self { json, namespace: own.unwrap_or(self.namespace) }
+    fn of(json: &'a Value) -> Self {
+        Self { json }
     }
 
     fn list(self, member: &str) -> &'a [Value] {
@@ -34,18 +31,8 @@ impl<'a> Type<'a> {
     }
 
     /// Returns the name of the type as a branch of a union.
-    fn name(self) -> String {
-        match self.json["name"].as_str().filter(|_| is_named(self.json)) {
-            Some(name) => self.qualified(name),
-            None => self.kind().to_owned(),
-        }
-    }
-
-    fn qualified(self, name: &str) -> String {
-        if name.contains('.') || self.namespace.is_empty() {
-            return name.to_owned();
-        }
-        format!("{}.{name}", self.namespace)
+    fn name(self) -> &'a str {
+        self.json["name"].as_str().filter(|_| is_named(self.json)).unwrap_or(self.kind())
     }
 }
 
@@ -56,12 +43,12 @@ fn is_named(json: &Value) -> bool {
 /// A schema with its named types.
 pub(super) struct Definitions<'a> {
     root: Type<'a>,
-    named: HashMap<String, Type<'a>>,
+    named: HashMap<&'a str, Type<'a>>,
 }
 
 impl<'a> Definitions<'a> {
     pub(super) fn of(json: &'a Value) -> Self {
-        let root = Type { json, namespace: "" }.part(json);
+        let root = Type::of(json);
         let (mut named, mut unseen) = (HashMap::new(), vec![root]);
         while let Some(next) = unseen.pop() {
             if is_named(next.json) {
@@ -73,7 +60,7 @@ impl<'a> Definitions<'a> {
                 "map" => vec![&next.json["values"]],
                 _ => next.json.as_array().into_iter().flatten().collect::<Vec<_>>(),
             };
-            unseen.extend(parts.into_iter().filter(|part| !part.is_null()).map(|part| next.part(part)));
+            unseen.extend(parts.into_iter().filter(|part| !part.is_null()).map(Type::of));
         }
         Self { root, named }
     }
@@ -100,7 +87,7 @@ impl<'a> Field<'a> {
 }
 
 struct Walk<'a> {
-    named: &'a HashMap<String, Type<'a>>,
+    named: &'a HashMap<&'a str, Type<'a>>,
     budget: &'a mut Budget,
     /// The records around the current value.
     open: Vec<&'a Value>,
@@ -110,29 +97,29 @@ impl<'a> Walk<'a> {
     fn value(&mut self, of: Type<'a>, field: Field<'a>) -> Result<Value> {
         let of = self.definition(of)?;
         if let Value::Array(branches) = of.json {
-            return self.union(of, branches, field);
+            return self.union(branches, field);
         }
         self.budget.value(field.name.len(), field.depth)?;
         match of.kind() {
             "record" | "error" => self.record(of, field),
-            "array" => self.array(of.part(&of.json["items"]), field),
-            "map" => self.map(of.part(&of.json["values"]), field),
+            "array" => self.array(Type::of(&of.json["items"]), field),
+            "map" => self.map(Type::of(&of.json["values"]), field),
             _ => self.scalar(of, field),
         }
     }
 
     fn definition(&mut self, of: Type<'a>) -> Result<Type<'a>> {
-        self.budget.steps(1 + (of.namespace.len() + of.kind().len()) / BYTES_PER_VALUE)?;
+        self.budget.steps(1 + of.kind().len() / BYTES_PER_VALUE)?;
         let is_primitive =
             |name| matches!(name, "null" | "boolean" | "int" | "long" | "float" | "double" | "bytes" | "string");
         let Some(name) = of.json.as_str().filter(|name| !is_primitive(name)) else { return Ok(of) };
-        let found = self.named.get(&of.qualified(name)).or_else(|| self.named.get(name));
+        let found = self.named.get(name);
         found.copied().ok_or_else(|| CodecError::new(format_args!("{name} is not defined")))
     }
 
-    fn union(&mut self, union: Type<'a>, branches: &'a [Value], field: Field<'a>) -> Result<Value> {
+    fn union(&mut self, branches: &'a [Value], field: Field<'a>) -> Result<Value> {
         self.budget.steps(branches.len())?;
-        let all = branches.iter().map(|branch| union.part(branch));
+        let all = branches.iter().map(Type::of);
         let others: Vec<_> = all.filter(|branch| branch.kind() != "null").collect();
         let is_nullable = others.len() < branches.len();
         let mut last = CodecError::new("a union has no branch");
@@ -163,7 +150,7 @@ impl<'a> Walk<'a> {
         let member = |field: &'a Value| {
             let name = field["name"].as_str().unwrap_or_default();
             let default = outer.default.get(name).unwrap_or(&field["default"]);
-            let value = self.value(record.part(&field["type"]), Field { name, ..outer.item(default) });
+            let value = self.value(Type::of(&field["type"]), Field { name, ..outer.item(default) });
             Ok((name, value.map_err(|error| error.within(name))?))
         };
         let members = record.list("fields").iter().map(member).collect();
@@ -207,6 +194,9 @@ impl<'a> Walk<'a> {
         self.budget.text(size.unwrap_or(0))?;
         let given = field.default.as_str().map_or(0, str::len);
         self.budget.steps(given / BYTES_PER_VALUE + if given > 0 { of.list("symbols").len() } else { 0 })?;
+        if of.kind() == "enum" && of.list("symbols").is_empty() {
+            return Err(CodecError::new("an enum has no symbol"));
+        }
         let value = match decimal(of) {
             Some(text) => text.into(),
             None if fits(of, size, field.default) => field.default.clone(),
@@ -239,10 +229,8 @@ fn fits(of: Type<'_>, size: Option<usize>, default: &Value) -> bool {
 
 /// Returns as much of 12.5 as the type holds; `None` if the type is no valid decimal.
 fn decimal(of: Type<'_>) -> Option<String> {
-    let is_decimal = of.json["logicalType"] == "decimal" && matches!(of.kind(), "bytes" | "fixed");
-    let precision = number(&of.json["precision"]).filter(|digits| is_decimal && (1..=MAX_DIGITS).contains(digits))?;
-    let scale = of.json.get("scale").map_or(Some(0), number)?;
-    let whole = ["0", "1", "12"][precision.checked_sub(scale)?.min(2)];
+    let (precision, scale) = precision_and_scale(of.json).filter(|_| matches!(of.kind(), "bytes" | "fixed"))?;
+    let whole = ["0", "1", "12"][(precision.get() - scale).min(2)];
     Some(if scale == 0 { whole.to_owned() } else { format!("{whole}.{:0<scale$}", 5) })
 }
 

@@ -1,7 +1,7 @@
 //! From JSON to an Avro value. The library's own conversion drops unknown fields, and does not say where a value is wrong.
 
 use super::decimal;
-use super::schema::{Types, default_of, is_choice, name_of};
+use super::schema::{Types, full_name, is_choice, name_of};
 use crate::error::{CodecError, Result};
 use crate::limits::{Tally, own_bytes};
 use apache_avro::Schema;
@@ -67,7 +67,7 @@ impl<'a> Conversion<'a> {
 
     fn record(&mut self, record: &'a RecordSchema, members: &Map<String, Value>, depth: usize) -> Result<Datum> {
         if let Some(unknown) = members.keys().find(|key| !record.lookup.contains_key(*key)) {
-            return Err(CodecError::new(format_args!("{} has no such field", record.name)).within(unknown));
+            return Err(CodecError::new(format_args!("{} has no such field", full_name(&record.name))).within(unknown));
         }
         let field = |field: &'a RecordField| {
             let datum = match members.get(&field.name) {
@@ -80,7 +80,7 @@ impl<'a> Conversion<'a> {
     }
 
     fn default(&mut self, field: &'a RecordField, depth: usize) -> Result<Datum> {
-        let value = default_of(field).ok_or_else(|| CodecError::new("a field without a default is missing"))?;
+        let value = field.default.as_ref().ok_or_else(|| CodecError::new("a field without a default is missing"))?;
         self.tally.count(field.name.len(), depth)?;
         let outer = std::mem::replace(&mut self.is_in_default, true);
         let datum = self.datum(&field.schema, value, depth);

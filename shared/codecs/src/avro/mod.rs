@@ -28,7 +28,7 @@ pub(crate) struct AvroCodec {
 }
 
 impl AvroCodec {
-    /// Reads a schema that has its references inlined.
+    /// Reads a schema that has its references inlined, and only full names.
     pub(crate) fn new(resolved: &str) -> Result<Self> {
         max_allocation_bytes(MAX_DECODED_BYTES);
         max_decode_recursion_depth(TYPES_PER_LEVEL * (MAX_DEPTH + 2));

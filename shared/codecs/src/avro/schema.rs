@@ -1,21 +1,22 @@
 //! A schema as `apache-avro` gets it: only what decides about the bytes.
+//!
+//! It is built here, not parsed by the library. That parser refuses names, defaults and types that a registry holds, and it
+//! resolves names in another way.
 
-use super::decimal::MAX_DIGITS;
+use super::decimal;
 use crate::error::{CodecError, Result};
 use crate::limits::{MAX_NAME_BYTES, schema_json};
 use apache_avro::Schema;
-use apache_avro::schema::{DecimalSchema, InnerDecimalSchema, RecordField, ResolvedSchema, UnionSchema};
-use serde_json::{Map, Value};
+use apache_avro::schema::{
+    ArraySchema, DecimalSchema, EnumSchema, FixedSchema, InnerDecimalSchema, MapSchema, Name, RecordField,
+    RecordSchema, ResolvedSchema, UnionSchema,
+};
+use serde_json::Value;
+use std::collections::BTreeMap;
 
-/// Defaults are hidden under this name: a registry holds schemas whose defaults the library would refuse.
-const DEFAULT: &str = "uncheckedDefault";
-const STRUCTURE: [&str; 9] = ["type", "name", "namespace", "fields", "items", "values", "symbols", "size", "default"];
-const OF_DECIMALS: [&str; 3] = ["logicalType", "precision", "scale"];
-
+/// Reads the text of `with_full_names`, which the parser of the registry has checked.
 pub(super) fn parse(text: &str) -> Result<Schema> {
-    let mut json = schema_json(text)?;
-    reduce(&mut json)?;
-    Schema::parse(json).map_err(CodecError::of_schema)
+    build(&schema_json(text)?)
 }
 
 /// The named types of a schema.
@@ -29,37 +30,107 @@ impl<'a> Types<'a> {
     /// Returns the type that a name stands for, and any other type as it is.
     pub(super) fn definition(&self, schema: &'a Schema) -> Result<&'a Schema> {
         let Schema::Ref { name } = schema else { return Ok(schema) };
-        self.0
-            .get_names()
-            .get(name)
-            .copied()
-            .ok_or_else(|| CodecError::of_schema(format_args!("{name} is not defined")))
+        let found = self.0.get_names().get(name).copied();
+        found.ok_or_else(|| CodecError::of_schema(format_args!("{} is not defined", full_name(name))))
     }
 }
 
-fn reduce(json: &mut Value) -> Result<()> {
-    match json {
-        Value::Array(parts) => parts.iter_mut().try_for_each(reduce),
-        Value::Object(members) => reduce_object(members),
-        Value::String(name) if name.len() > MAX_NAME_BYTES => {
-            Err(CodecError::of_schema(format_args!("a name has more than {MAX_NAME_BYTES} bytes")))
+fn build(json: &Value) -> Result<Schema> {
+    if let Value::Array(branches) = json {
+        let branches = branches.iter().map(build).collect::<Result<_>>()?;
+        return UnionSchema::new(branches).map(Schema::Union).map_err(CodecError::of_schema);
+    }
+    let attributes = BTreeMap::new();
+    Ok(match json["type"].as_str() {
+        Some("record" | "error") => Schema::Record(record(json)?),
+        Some("enum") => {
+            let symbols = list(&json["symbols"]).map(|symbol| text(symbol).map(str::to_owned));
+            let (name, symbols) = (library_name(&json["name"])?, symbols.collect::<Result<_>>()?);
+            Schema::Enum(EnumSchema { name, aliases: None, doc: None, symbols, default: None, attributes })
         }
-        _ => Ok(()),
+        Some("fixed") => {
+            let size = json["size"].as_u64().and_then(|size| size.try_into().ok());
+            let size = size.ok_or_else(|| CodecError::of_schema("a fixed type has no size"))?;
+            let fixed = FixedSchema { name: library_name(&json["name"])?, aliases: None, doc: None, size, attributes };
+            as_decimal(json, InnerDecimalSchema::Fixed(fixed.clone())).unwrap_or(Schema::Fixed(fixed))
+        }
+        Some("bytes") => as_decimal(json, InnerDecimalSchema::Bytes).unwrap_or(Schema::Bytes),
+        Some("array") => Schema::Array(ArraySchema { items: build(&json["items"])?.into(), attributes }),
+        Some("map") => Schema::Map(MapSchema { types: build(&json["values"])?.into(), attributes }),
+        Some(_) => named(&json["type"])?,
+        None => named(json)?,
+    })
+}
+
+fn named(name: &Value) -> Result<Schema> {
+    Ok(match text(name)? {
+        "null" => Schema::Null,
+        "boolean" => Schema::Boolean,
+        "int" => Schema::Int,
+        "long" => Schema::Long,
+        "float" => Schema::Float,
+        "double" => Schema::Double,
+        "bytes" => Schema::Bytes,
+        "string" => Schema::String,
+        _ => Schema::Ref { name: library_name(name)? },
+    })
+}
+
+fn record(json: &Value) -> Result<RecordSchema> {
+    let field = |json: &Value| {
+        Ok(RecordField {
+            name: text(&json["name"])?.to_owned(),
+            doc: None,
+            aliases: Vec::new(),
+            default: json.get("default").cloned(),
+            schema: build(&json["type"])?,
+            custom_attributes: BTreeMap::new(),
+        })
+    };
+    let fields: Vec<_> = list(&json["fields"]).map(field).collect::<Result<_>>()?;
+    let lookup = fields.iter().map(|field| field.name.clone()).zip(0..).collect();
+    let name = library_name(&json["name"])?;
+    Ok(RecordSchema { name, aliases: None, doc: None, fields, lookup, attributes: BTreeMap::new() })
+}
+
+fn as_decimal(json: &Value, inner: InnerDecimalSchema) -> Option<Schema> {
+    let (precision, scale) = decimal::precision_and_scale(json)?;
+    Some(Schema::Decimal(DecimalSchema { precision, scale, inner }))
+}
+
+fn list(json: &Value) -> impl Iterator<Item = &Value> {
+    json.as_array().into_iter().flatten()
+}
+
+fn text(name: &Value) -> Result<&str> {
+    let text = name.as_str().ok_or_else(|| CodecError::of_schema(format_args!("{name} is not a name")))?;
+    if text.len() > MAX_NAME_BYTES {
+        return Err(CodecError::of_schema(format_args!("a name has more than {MAX_NAME_BYTES} bytes")));
     }
+    Ok(text)
 }
 
-fn reduce_object(members: &mut Map<String, Value>) -> Result<()> {
-    let is_decimal = members.get("logicalType").is_some_and(|name| name == "decimal")
-        && members.get("precision").and_then(Value::as_u64).is_some_and(|digits| digits <= MAX_DIGITS as u64);
-    members.retain(|key, _| STRUCTURE.contains(&&**key) || (is_decimal && OF_DECIMALS.contains(&&**key)));
-    let default = members.remove("default");
-    members.values_mut().try_for_each(reduce)?;
-    members.extend(default.map(|value| (DEFAULT.to_owned(), value)));
-    Ok(())
+/// Returns a full name as one word of ASCII, so that the library sees no namespace: `a.B` is `_a_2e_B`.
+fn library_name(full_name: &Value) -> Result<Name> {
+    let escaped = |character: char| match character {
+        'a'..='z' | 'A'..='Z' | '0'..='9' => character.to_string(),
+        other => format!("_{:x}_", u32::from(other)),
+    };
+    let word: String = text(full_name)?.chars().map(escaped).collect();
+    Name::new(format!("_{word}")).map_err(CodecError::of_schema)
 }
 
-pub(super) fn default_of(field: &RecordField) -> Option<&Value> {
-    field.custom_attributes.get(DEFAULT)
+/// Returns the full name that [`library_name`] was given.
+pub(super) fn full_name(name: &Name) -> String {
+    let mut full_name = String::new();
+    for (index, piece) in name.name().split('_').skip(1).enumerate() {
+        if index % 2 == 0 {
+            full_name.push_str(piece);
+        } else {
+            full_name.extend(u32::from_str_radix(piece, 16).ok().and_then(char::from_u32));
+        }
+    }
+    full_name
 }
 
 /// Whether a union has several branches besides `null`, so that JSON names the branch.
@@ -71,7 +142,7 @@ pub(super) fn is_choice(union: &UnionSchema) -> bool {
 pub(super) fn name_of(schema: &Schema) -> String {
     let name = match schema {
         Schema::Decimal(DecimalSchema { inner: InnerDecimalSchema::Fixed(fixed), .. }) => {
-            return fixed.name.fullname(None);
+            return full_name(&fixed.name);
         }
         Schema::Null => "null",
         Schema::Boolean => "boolean",
@@ -83,7 +154,7 @@ pub(super) fn name_of(schema: &Schema) -> String {
         Schema::String => "string",
         Schema::Array(_) => "array",
         Schema::Map(_) => "map",
-        other => return other.name().map_or_else(|| "union".to_owned(), |name| name.fullname(None)),
+        other => return other.name().map_or_else(|| "union".to_owned(), full_name),
     };
     name.to_owned()
 }

@@ -3,6 +3,7 @@
 use crate::{assert_refused, codec, decode};
 use registrar_codecs::SchemaType::{Avro, Json, Protobuf};
 use registrar_codecs::{Codec, NamedText, SchemaType};
+use registrar_formats::Strictness;
 use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 
@@ -97,7 +98,8 @@ fn a_schema_that_expands_gets_a_shallow_example_or_meets_a_limit() {
     std::thread::Builder::new().stack_size(256 << 10).spawn(test).unwrap().join().unwrap();
 }
 
-/// Returns the codecs of the distinct schemas in a file of vectors, without the schemas that are refused.
+/// Returns the codecs of the distinct schemas in a file of vectors, without the schemas that are refused. Avro that
+/// the registry reads is never refused.
 fn vectors(file: &str, member: &str, language: Option<SchemaType>) -> Vec<(String, Codec)> {
     let text_of = |json: &Value| json.as_str().map_or_else(|| json.to_string(), str::to_owned);
     let named = |one: &Value| NamedText { name: text_of(&one["name"]), text: text_of(&one["schema"]) };
@@ -108,7 +110,11 @@ fn vectors(file: &str, member: &str, language: Option<SchemaType>) -> Vec<(Strin
         let schema = Some(text_of(&row[member])).filter(|schema| seen.insert(schema.clone()))?;
         let references: Vec<_> = row["references"].as_array().into_iter().flatten().map(named).collect();
         let language = language.or_else(|| SchemaType::parse(row["type"].as_str()?)).unwrap();
-        Codec::new(language, &schema, &references).ok().map(|codec| (schema, codec))
+        let codec = Codec::new(language, &schema, &references);
+        if language == Avro && registrar_formats::parse(Avro, &schema, &references, Strictness::Existing).is_ok() {
+            assert_eq!(codec.as_ref().err(), None, "{schema}");
+        }
+        codec.ok().map(|codec| (schema, codec))
     };
     rows.unwrap().lines().filter_map(read).collect()
 }
@@ -126,8 +132,15 @@ fn most_schemas_of_the_vectors_get_an_example_that_encodes_and_decodes() {
     ] {
         let (codecs, mut made) = (vectors(file, member, language), 0);
         for (schema, codec) in &codecs {
-            let Ok(example) = codec.example().inspect_err(|error| println!("  {error}: {schema:.200?}")) else {
-                continue;
+            let example = match codec.example() {
+                Ok(example) => example,
+                Err(error) => {
+                    println!("  {error}: {schema:.200?}");
+                    let has_no_value =
+                        ["without an end", "no branch", "no symbol"].iter().any(|why| error.to_string().contains(why));
+                    assert!(language != Some(Avro) || has_no_value, "{schema}: {error}");
+                    continue;
+                }
             };
             let decoded = codec.encode(&example, None).and_then(|encoded| decode(codec, &encoded.payload));
             assert!(decoded.is_ok(), "{schema}: {example}: {decoded:?}");

@@ -1,7 +1,7 @@
 //! Values, prefixes and dumps.
 
 use crate::{assert_refused, codec, decode};
-use registrar_codecs::{Codec, Frame, SchemaId, SchemaKey, SchemaType, hex};
+use registrar_codecs::{Codec, Frame, NamedText, SchemaId, SchemaKey, SchemaType, hex};
 use serde_json::{Value, json};
 
 #[test]
@@ -19,6 +19,21 @@ fn values_and_bytes_are_as_the_rows_say() {
             _ => assert_eq!((encoded(), decoded(expected)), (Ok(expected.to_owned()), Ok(value())), "{row}"),
         }
     }
+}
+
+#[test]
+fn a_name_keeps_the_meaning_that_it_has_in_its_own_text() {
+    let references = [
+        ("F", r#"{"type":"fixed","name":"F","size":1}"#),
+        ("x.Q", r#"{"type":"record","name":"x.Q","fields":[{"name":"f","type":"F"}]}"#),
+        ("x.F", r#"{"type":"fixed","name":"x.F","size":2}"#),
+    ];
+    let references = references.map(|(name, text)| NamedText { name: name.into(), text: text.into() });
+    let schema = json!({"type": "record", "name": "R", "fields": [
+        {"name": "a", "type": "F"}, {"name": "b", "type": "x.F"}, {"name": "c", "type": "x.Q"},
+    ]});
+    let codec = Codec::new(SchemaType::Avro, &schema.to_string(), &references).unwrap();
+    assert_eq!(decode(&codec, b"abcd"), Ok(json!({"a": "a", "b": "bc", "c": {"f": "d"}})));
 }
 
 #[test]

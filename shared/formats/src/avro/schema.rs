@@ -85,6 +85,12 @@ impl AvroSchema {
         text::print(&self.inner.graph, self.inner.root, [])
     }
 
+    /// Returns the resolved text for a reader that takes each name of a type as it is written: a name without a dot has no
+    /// namespace. Avro's own syntax cannot always name such a type from within a namespace.
+    pub fn with_full_names(&self) -> String {
+        text::print_with_full_names(&self.inner.graph, self.inner.root)
+    }
+
     /// See [`Schema::equality_text`](crate::Schema::equality_text).
     pub fn equality_text(&self) -> String {
         equality::print(&self.inner.graph, self.inner.root)

@@ -12,10 +12,12 @@ use crate::json_text::{Json, KeyOrder};
 
 /// The text of `root`, with the definitions of all names but those `known`.
 pub(super) fn print<'a>(graph: &'a Graph, root: NodeId, known: impl IntoIterator<Item = &'a str>) -> String {
-    let mut printer = Printer { graph, out: Writer::default(), known: known.into_iter().collect() };
-    // The printer never fails.
-    let _ = walk(graph, root, &mut printer);
-    printer.out.finish()
+    Printer { graph, out: Writer::default(), known: known.into_iter().collect(), has_full_names: false }.print(root)
+}
+
+/// The text of `root` with all definitions, in which every name is a full name and nothing has a `namespace`.
+pub(super) fn print_with_full_names(graph: &Graph, root: NodeId) -> String {
+    Printer { graph, out: Writer::default(), known: HashSet::new(), has_full_names: true }.print(root)
 }
 
 struct Printer<'a> {
@@ -23,6 +25,7 @@ struct Printer<'a> {
     out: Writer,
     /// Names whose definition is not printed again.
     known: HashSet<&'a str>,
+    has_full_names: bool,
 }
 
 impl Visitor for Printer<'_> {
@@ -59,10 +62,16 @@ impl Visitor for Printer<'_> {
 }
 
 impl<'a> Printer<'a> {
+    fn print(mut self, root: NodeId) -> String {
+        // The printer never fails.
+        let _ = walk(self.graph, root, &mut self);
+        self.out.finish()
+    }
+
     fn open(&mut self, id: NodeId, space: Option<&str>) -> bool {
         let node = self.graph.node(id);
         if let Some(named) = node.kind.named().filter(|named| !self.known.insert(named.name.full())) {
-            self.out.string(named.name.relative_to(space));
+            self.out.string(if self.has_full_names { named.name.full() } else { named.name.relative_to(space) });
             return false;
         }
         match &node.kind {
@@ -126,8 +135,8 @@ impl<'a> Printer<'a> {
     fn begin_named(&mut self, word: &str, named: &Named, space: Option<&str>) {
         self.out.raw("{\"type\":");
         self.out.string(word);
-        self.out.text("name", named.name.simple());
-        if named.name.space() != space {
+        self.out.text("name", if self.has_full_names { named.name.full() } else { named.name.simple() });
+        if !self.has_full_names && named.name.space() != space {
             self.out.text("namespace", named.name.space().unwrap_or_default());
         }
         if let Some(doc) = &named.doc {

@@ -19,6 +19,12 @@ const TYPES: [(&str, &[&str]); 7] = [
     ("null", &[]),
 ];
 
+/// Returns how many items must fit `contains`.
+pub(super) fn least_contained(json: &Value) -> usize {
+    let least = json["minContains"].as_u64().map_or(1, |least| least.try_into().unwrap_or(usize::MAX));
+    json.get("contains").map_or(0, |_| least)
+}
+
 /// A part of a schema, with what its `$ref` is resolved against.
 #[derive(Clone)]
 pub(super) struct Subschema<'a> {
@@ -62,6 +68,8 @@ pub(super) struct Keywords<'a> {
     pub(super) parts: Vec<Subschema<'a>>,
     /// Each `oneOf` and `anyOf` whose branch is not chosen yet, as the array of its branches.
     pub(super) choices: Vec<Subschema<'a>>,
+    /// Each part with an `if` whose outcome is not chosen yet.
+    pub(super) conditions: Vec<Subschema<'a>>,
 }
 
 impl<'a> Keywords<'a> {
@@ -87,6 +95,7 @@ impl<'a> Keywords<'a> {
             unseen.extend(included.iter().rev().map(|json| next.part(json)));
             let choices = ["anyOf", "oneOf"].into_iter().filter_map(|key| next.json.get(key));
             self.choices.extend(choices.map(|branches| next.part(branches)));
+            self.conditions.extend(next.json.get("if").map(|_| next.clone()));
             self.parts.push(next);
         }
         Ok(self)
@@ -129,7 +138,7 @@ impl<'a> Keywords<'a> {
         self.parts.iter().filter_map(own).collect()
     }
 
-    /// Returns the subschemas of an item of an array. The first item is the one that `contains` asks for.
+    /// Returns the subschemas of an item of an array. The first items are those that `contains` asks for.
     pub(super) fn of_item(&self, index: usize) -> Vec<Subschema<'a>> {
         let mut found = Vec::new();
         for part in &self.parts {
@@ -137,7 +146,7 @@ impl<'a> Keywords<'a> {
                 Some(Value::Array(tuple)) => tuple.get(index).or(part.json.get("additionalItems")),
                 items => part.json["prefixItems"].get(index).or(items),
             };
-            let contained = part.json.get("contains").filter(|_| index == 0);
+            let contained = part.json.get("contains").filter(|_| index < least_contained(part.json));
             found.extend(own.into_iter().chain(contained).map(|json| part.part(json)));
         }
         found

@@ -14,7 +14,7 @@ const MAX_EXACT: f64 = 9_007_199_254_740_992.0;
 pub(super) fn texts(keywords: &Keywords<'_>, name: &str, ordinal: usize, budget: &mut Budget) -> Result<Vec<Value>> {
     let (least, most) = keywords.counts("minLength", "maxLength");
     let formatted = keywords.all("format").find_map(|format| words::of_format(format.as_str()?));
-    let first = formatted.map_or_else(|| words::text(name), str::to_owned);
+    let first = content(keywords).or(formatted).map_or_else(|| words::text(name), str::to_owned);
     let widest = first.chars().map(char::len_utf8).fold(1, usize::max);
     budget.text(least.saturating_mul(widest).max(first.len()))?;
     let suffix = if ordinal == 0 { String::new() } else { (ordinal + 1).to_string() };
@@ -24,6 +24,17 @@ pub(super) fn texts(keywords: &Keywords<'_>, name: &str, ordinal: usize, budget:
         Value::from(start + &suffix)
     };
     Ok([&*first].into_iter().chain(FOR_PATTERNS).map(fitted).collect())
+}
+
+/// Returns a text of the `contentMediaType` and `contentEncoding`; `None` if the text is neither JSON nor base64.
+fn content(keywords: &Keywords<'_>) -> Option<&'static str> {
+    let has = |keyword, name: &str| keywords.all(keyword).any(|given| given == name);
+    match (has("contentMediaType", "application/json"), has("contentEncoding", "base64")) {
+        (true, true) => Some("e30="),
+        (true, false) => Some("{}"),
+        (false, true) => Some("ZXhhbXBsZQ=="),
+        (false, false) => None,
+    }
 }
 
 /// Returns numbers. They differ for each `ordinal`, if the bounds leave room.

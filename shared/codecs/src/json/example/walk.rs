@@ -1,6 +1,6 @@
 //! One proposal: at each place the most plausible value that the validator has not rejected there.
 
-use super::keywords::{Keywords, Subschema};
+use super::keywords::{Keywords, Subschema, least_contained};
 use super::{Rejected, scalars};
 use crate::error::{CodecError, Result};
 use crate::example::{Budget, endless, words};
@@ -78,7 +78,7 @@ impl Walk<'_> {
     /// Chooses a branch of each `oneOf` and `anyOf`, `null` last.
     fn chosen(&mut self, mut keywords: Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
         self.budget.steps(keywords.parts.len())?;
-        let Some(choice) = keywords.choices.pop() else { return self.given_or_made(&keywords, slot) };
+        let Some(choice) = keywords.choices.pop() else { return self.conditional(keywords, slot) };
         let mut branches: Vec<_> = children(choice.json).collect();
         self.budget.steps(branches.len())?;
         let wants_null = !self.budget.fills(slot.depth);
@@ -86,6 +86,20 @@ impl Walk<'_> {
         self.first(branches, |walk, branch| {
             walk.budget.steps(keywords.parts.len())?;
             let keywords = keywords.clone().with(vec![choice.part(branch)], walk.budget)?;
+            walk.chosen(keywords, slot)
+        })
+    }
+
+    /// Ignores an `if` until the validator has rejected the values without it. Then tries `then`, and `else`.
+    fn conditional(&mut self, mut keywords: Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
+        let is_in_doubt = self.rejected.contains_key(&slot.pointer);
+        let Some(condition) = keywords.conditions.pop().filter(|_| is_in_doubt) else {
+            return self.given_or_made(&keywords, slot);
+        };
+        self.first([&["if", "then"][..], &["else"]], |walk, outcome| {
+            walk.budget.steps(keywords.parts.len())?;
+            let parts = outcome.iter().filter_map(|key| condition.json.get(key)).map(|json| condition.part(json));
+            let keywords = keywords.clone().with(parts.collect(), walk.budget)?;
             walk.chosen(keywords, slot)
         })
     }
@@ -195,7 +209,7 @@ impl Walk<'_> {
     /// Returns the array with one item or its whole tuple, and the one with as few items as are needed.
     fn arrays(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
         let (least, most) = keywords.counts("minItems", "maxItems");
-        let least = least.max(keywords.all("contains").next().is_some().into());
+        let least = keywords.parts.iter().map(|part| least_contained(part.json)).fold(least, usize::max);
         let tuples = keywords.all("items").chain(keywords.all("prefixItems")).filter_map(Value::as_array);
         let liked = if self.budget.fills(slot.depth + 1) { tuples.map(Vec::len).fold(1, usize::max) } else { 0 };
         let is_unique = keywords.all("uniqueItems").any(|flag| *flag == true);
