@@ -2,7 +2,7 @@
 
 use registrar_model::{Metadata, Reference, SchemaType, Subject};
 use serde::{Deserialize, Deserializer};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 fn subject<'de, D: Deserializer<'de>>(text: D) -> Result<Subject, D::Error> {
     String::deserialize(text).map(|text| Subject::parse(&text))
@@ -91,6 +91,12 @@ pub(crate) struct Content {
 }
 
 impl Content {
+    /// Returns the references as a registration has them; `None` if there are none.
+    pub(crate) fn references_json(&self) -> Option<Value> {
+        let members = |one: &Reference| json!({"name": one.name, "subject": one.subject, "version": one.version});
+        (!self.references.is_empty()).then(|| self.references.iter().map(members).collect())
+    }
+
     /// Returns the metadata with nothing but its properties.
     pub(crate) fn properties(&self) -> Option<Metadata> {
         let properties = self.metadata.as_ref()?["properties"].as_object()?.iter();

@@ -63,6 +63,11 @@ pub(crate) fn select<V: AsRef<str>>(
     }
 }
 
+/// The choice of a list between live and soft-deleted items.
+pub(crate) fn state_filter(chosen: &str) -> Markup {
+    select("State", "state", chosen, [("", "Live"), ("deleted", "Soft-deleted"), ("all", "Both")])
+}
+
 pub(crate) fn check_box(label: &str, name: &str, is_checked: bool) -> Markup {
     html! {
         label.choice {

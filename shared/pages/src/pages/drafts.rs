@@ -57,9 +57,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
         && offers(Action::RegisterSchema)
         && (!is_own || page.visit.settings().self_approval);
     let changes = part(changes(page, &subject, content).await)?;
-    let references =
-        content.references.iter().map(|one| json!({"name": one.name, "subject": one.subject, "version": one.version}));
-    let references = (!content.references.is_empty()).then(|| references.collect());
+    let references = content.references_json();
     Ok(page.show_with(
         error.as_ref(),
         &format!("Draft for {subject}"),

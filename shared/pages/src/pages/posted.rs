@@ -33,12 +33,7 @@ impl Posted {
         let fields = &page.fields;
         if let Some(version) = fields.number("from")? {
             let content = page.api.version(&fields.subject()?, version).await?.content;
-            let references = content
-                .references
-                .iter()
-                .map(|one| json!({"name": one.name, "subject": one.subject, "version": one.version}));
-            let references =
-                (!content.references.is_empty()).then(|| indented(&references.collect::<Value>().to_string()));
+            let references = content.references_json().map(|list| indented(&list.to_string()));
             // A new version takes over metadata and rules by itself.
             let members = [references.unwrap_or_default(), String::new(), String::new()];
             return Ok(Self { schema_type: content.schema_type, schema: pretty(&content), members, normalizes: false });

@@ -4,7 +4,7 @@ use crate::address::{Address, PageName};
 use crate::api::answers::{NamedVersion, StoredVersion, Summary};
 use crate::api::{Listed, found, side_by_side};
 use crate::error::PageError;
-use crate::html::controls::{check_box, cursor_pager, select, table};
+use crate::html::controls::{check_box, cursor_pager, select, state_filter, table};
 use crate::html::notice::{badge, part};
 use crate::html::{command, links};
 use crate::page::{Answer, Page};
@@ -26,7 +26,6 @@ const BY: [(&str, &str); 7] = [
     ("tag", "Tag"),
     ("owner", "Owner"),
 ];
-const STATES: [(&str, &str); 3] = [("", "Live"), ("deleted", "Soft-deleted"), ("all", "Both")];
 
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let fields = &page.fields;
@@ -64,7 +63,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                         contexts.chain([("*", "All contexts")]),
                     )
                 })
-                (select("State", "state", fields.text("state"), STATES))
+                (state_filter(fields.text("state")))
                 @if page.visit.settings().search { (check_box("Older versions, too", "older", fields.flag("older"))) }
                 button { "Search" }
             }

@@ -4,7 +4,7 @@ use crate::address::{Address, PageName};
 use crate::api::Listed;
 use crate::api::answers::StoredVersion;
 use crate::error::PageError;
-use crate::html::controls::{cursor_pager, select, table};
+use crate::html::controls::{cursor_pager, select, state_filter, table};
 use crate::html::notice::badge;
 use crate::html::{command, links};
 use crate::page::{Answer, Page};
@@ -14,7 +14,6 @@ use registrar_model::SchemaType;
 
 /// The route has no filter for language or state, so a page shows those of so many versions that pass.
 const LOOKED_AT: usize = 100;
-const STATES: [(&str, &str); 3] = [("", "Live"), ("deleted", "Soft-deleted"), ("all", "Both")];
 
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let (language, state) = (page.fields.text("language"), page.fields.text("state"));
@@ -48,7 +47,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                         [("", "All")].into_iter().chain(languages),
                     )
                 })
-                (select("State", "state", state, STATES))
+                (state_filter(state))
                 button { "Show" }
             }
             @if !items.is_empty() {
