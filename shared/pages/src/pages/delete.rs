@@ -70,6 +70,16 @@ pub(crate) async fn change(page: &Page<'_>) -> Answer {
     }
 }
 
+/// A permanent delete takes effect before its sweep, which may then fail.
+fn in_doubt(error: PageError) -> PageError {
+    if !error.status.is_server_error() {
+        return error;
+    }
+    let message =
+        format!("The delete has failed, but it may have taken effect. You can send the form again. {}", error.message);
+    PageError { message, ..error }
+}
+
 async fn delete(page: &Page<'_>) -> Answer {
     let (subject, version) = (page.fields.subject()?, page.fields.number("version")?);
     if page.fields.text("confirmation") != subject.to_string() {
@@ -78,7 +88,7 @@ async fn delete(page: &Page<'_>) -> Answer {
     let is_permanent = page.fields.flag("permanent");
     let route =
         version.map_or_else(|| route("/subjects", &subject, ""), |version| version_route(&subject, version, ""));
-    page.api.change(Method::DELETE, route.flag("permanent", is_permanent), None).await?;
+    page.api.change(Method::DELETE, route.flag("permanent", is_permanent), None).await.map_err(in_doubt)?;
     Ok(match (is_permanent, version) {
         (false, _) => Done::Deleted.at(page.to_subject(&subject)),
         (true, Some(_)) => Done::DeletedPermanently.at(page.to_subject(&subject)),

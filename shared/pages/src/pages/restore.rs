@@ -79,7 +79,15 @@ pub(crate) async fn change(page: &Page<'_>) -> Answer {
     for (done, &version) in versions.iter().enumerate() {
         if let Err(error) = page.api.change(Method::POST, version_route(&subject, version, "/undelete"), None).await {
             let before = if done == 0 { "" } else { " The chosen versions before it are restored." };
-            let message = format!("Version {version} is not restored.{before} {}", error.message);
+            let message = if error.status.is_server_error() {
+                // The write may have taken effect. An undelete of a live version changes nothing.
+                format!(
+                    "The restore of version {version} has failed.{before} You can send the form again. {}",
+                    error.message
+                )
+            } else {
+                format!("Version {version} is not restored.{before} {}", error.message)
+            };
             return show(page, Some(PageError { message, ..error }.for_form()?)).await;
         }
     }

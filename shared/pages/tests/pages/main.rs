@@ -4,6 +4,7 @@
 
 mod answers;
 mod changes;
+mod faults;
 mod hostile;
 mod issuer;
 mod rights;

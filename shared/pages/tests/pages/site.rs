@@ -43,7 +43,7 @@ impl SigningKey for Dial {
 
 #[derive(Clone)]
 pub(crate) struct Site {
-    at: InMemory,
+    pub(crate) at: InMemory,
     pub(crate) service: HttpService,
     pub(crate) clock: Dial,
     pub(crate) signing_key: Dial,
