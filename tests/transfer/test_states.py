@@ -74,6 +74,46 @@ def test_a_watch_follows_states_and_undeletes_without_taking_an_id_away(stated, 
     assert follow(stated, target, Front(target), *rounds) == []
 
 
+@pytest.mark.parametrize("is_killed", [True, False], ids=["kill -9", "lost answer"])
+@pytest.mark.parametrize("last", ["/2/undelete", "/2/state", "/2"])
+def test_an_undelete_is_finished_after_a_fault_at_each_of_its_writes(stated, start, last, is_killed):
+    target, struck = start(REGISTRAR_ID_RANGE="1000-1999"), []
+    front, words = Front(target), ("--from", stated.url, "--watch", "0.01")
+    with Command("import", front, *words) as command:
+        command.until(lambda: "following" in command.notes)
+    stated.must("POST", "/subjects/s/versions/2/undelete")
+    stated.must("POST", "/subjects/s/versions/2/deprecate")
+    stated.must("DELETE", "/subjects/s/versions/2")
+
+    def strike_once(call):
+        answer = call.forward()
+        if call.command == "GET" or not call.path.endswith(last) or struck:
+            return answer
+        struck.append(call.path)
+        if is_killed:
+            command.process.kill()
+        raise ConnectionResetError
+
+    front.answer = strike_once
+    with Command("import", front, *words) as command:
+        command.end(-9 if is_killed else 6)
+    with Command("import", front, *words) as command:
+        command.until(lambda: "following" in command.notes)
+        command.process.terminate()
+        command.end(0)
+    assert struck and target.everything() == stated.everything()
+    assert not any("permanent" in path for _, path, _ in front.writes)
+
+
+def test_a_version_that_another_writer_undeleted_is_reported_and_left(stated, start):
+    target = start(REGISTRAR_ID_RANGE="1000-1999")
+    with Command("import", target, "--from", stated.url, "--watch", "0.01") as command:
+        command.until(lambda: "following" in command.notes)
+        target.must("POST", "/subjects/s/versions/2/undelete")
+        command.until(lambda: "not copied: s: version" in command.notes)
+    assert not target.versions()["s", 2]["deleted"]
+
+
 def test_a_target_without_undelete_gets_the_version_anew(source, start):
     for schema in (A, B):
         source.register("s", schema)
