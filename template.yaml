@@ -2,7 +2,7 @@ AWSTemplateFormatVersion: "2010-09-09"
 Transform: AWS::Serverless-2016-10-31
 Description: >-
   registrar, a Confluent-compatible schema registry: two Lambda functions over one DynamoDB table, nothing that runs
-  when nobody asks. See docs/DEPLOY.md.
+  when nobody asks. See docs/operate/aws.md.
 
 Metadata:
   # W1100 says that CloudFormation reads no YAML merges. `sam build` writes them out.
@@ -10,7 +10,7 @@ Metadata:
 
 Parameters:
   Access: { Type: String, Default: keys, AllowedValues: [keys, iam, authorizer, report-only, anonymous],
-    Description: "How callers are identified: docs/DEPLOY-ACCESS.md. report-only and anonymous let everybody read and write." }
+    Description: "How callers are identified: docs/operate/aws-access.md. report-only and anonymous let everybody read and write." }
   UserPoolArn: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:cognito-idp:[a-z0-9-]+:[0-9]{12}:userpool/[\w-]+)?',
     Description: "With Access=authorizer, the Cognito user pool whose tokens the gateway accepts." }
   UserPoolScopes: { Type: String, Default: "", AllowedPattern: "([^, ]+(,[^, ]+)*)?",
@@ -24,13 +24,13 @@ Parameters:
   AnonymousRead: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether a request without credentials may read every subject." }
   Grants: { Type: String, Default: "", AllowedPattern: '(\{.*\})?',
-    Description: "Roles of principals and groups, as one line of JSON: docs/ACCESS.md." }
+    Description: "Roles of principals and groups, as one line of JSON: docs/security/authorization.md." }
   Issuers: { Type: String, Default: "", AllowedPattern: '(\[.*\])?',
-    Description: "Issuers of JWTs, as one line of JSON: docs/IDENTITY.md. It names secrets by their ARNs." }
+    Description: "Issuers of JWTs, as one line of JSON: docs/security/authentication.md. It names secrets by their ARNs." }
   SecretArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\w/+=.@-]+(,(?!$)|$))*',
     Description: "Each secretArn and clientSecretArn of Issuers, with commas between. The functions may read these secrets." }
   RequireApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"],
-    Description: "Whether a new version needs a caller who may approve drafts: docs/DRAFTS.md." }
+    Description: "Whether a new version needs a caller who may approve drafts: docs/guides/drafts.md." }
   SelfApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether the author of a draft may approve it." }
   StrictSubjectNames: { Type: String, Default: "false", AllowedValues: ["false", "true"],
@@ -69,9 +69,9 @@ Parameters:
   Search: { Type: String, Default: "true", AllowedValues: ["true", "false"],
     Description: "Whether new versions get search hints, and GET /search is answered." }
   Codecs: { Type: String, Default: "false", AllowedValues: ["false", "true"],
-    Description: "Adds a function for POST /x/encode, /x/decode and /x/infer: docs/CODECS.md." }
+    Description: "Adds a function for POST /x/encode, /x/decode and /x/infer: docs/guides/codecs.md." }
   Ui: { Type: String, Default: "false", AllowedValues: ["false", "true"],
-    Description: "Adds a function for the pages at /ui, which have their own sign-in in every Access mode: docs/DEPLOY-UI.md." }
+    Description: "Adds a function for the pages at /ui, which have their own sign-in in every Access mode: docs/operate/aws-web-ui.md." }
   UiUrl: { Type: String, Default: "", AllowedPattern: '(https://[^\s?#@]+/ui)?',
     Description: "Public address of the pages, such as https://registry.example.com/ui. Needed only for OIDC or behind a proxy." }
   UiDashboardUrl: { Type: String, Default: "", AllowedPattern: '(https://\S+)?',
@@ -98,7 +98,7 @@ Parameters:
     AllowedValues: [Canary10Percent5Minutes, Canary10Percent15Minutes, Linear10PercentEvery1Minute, AllAtOnce]
     Description: How requests move to a new version, if there are alarms. An alarm moves them back, except with AllAtOnce.
   Metrics: { Type: String, Default: "off", AllowedValues: ["off", basic, detailed],
-    Description: "Metrics of the registry itself, which CloudWatch charges for: docs/METRICS.md." }
+    Description: "Metrics of the registry itself, which CloudWatch charges for: docs/operate/monitoring.md." }
   RequestLog: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether the functions log each request with its principal, operation and subject." }
   LogLevel: { Type: String, Default: info, AllowedValues: [error, warn, info, debug, trace],
@@ -116,18 +116,18 @@ Parameters:
     AllowedPattern: "([1-9][0-9]{0,9}-[1-9][0-9]{0,9})?"
     Description: >-
       Ids that new schemas get, as FIRST-LAST. Empty for all. For a restored table, and for several regions:
-      docs/DEPLOY.md.
+      docs/operate/aws.md.
   KmsDataKeys:
     Type: String
     Default: ""
     AllowedPattern: "([A-Za-z0-9._-]{1,64}:[A-Za-z0-9+/]+=*(,[A-Za-z0-9._-]{1,64}:[A-Za-z0-9+/]+=*)*)?"
     Description: >-
       Keys that encrypt sensitive metadata, as NAME:CIPHERTEXT with commas between; the first encrypts. Empty for none:
-      then it is stored in clear. docs/OPERATIONS.md says how to make one.
+      then it is stored in clear. docs/operate/serve.md says how to make one.
   KmsKeyArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+)?",
     Description: "The KMS key with which KmsDataKeys were made." }
   KekKmsKeyArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+(,(?!$)|$))*',
-    Description: "KMS keys that the functions use for shared KEKs, with commas between; never KmsKeyArn: docs/KEYS.md." }
+    Description: "KMS keys that the functions use for shared KEKs, with commas between; never KmsKeyArn: docs/guides/field-encryption.md." }
 
 Rules:
   OneAuthorizer:
@@ -715,7 +715,7 @@ Resources:
             - *writeTable
             - { Sid: ReadUiKey, Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref UiKey }
             # Strangers reach this function, so a flaw in it must not give them a key or a role.
-            # The partition keys are those of docs/STORAGE.md. `KEY/USE`, the last use of keys, stays writable.
+            # The partition keys are those of docs/internals/storage.md. `KEY/USE`, the last use of keys, stays writable.
             - Sid: NoKeysOrPolicy
               Effect: Deny
               Action: [dynamodb:PutItem, dynamodb:UpdateItem, dynamodb:DeleteItem]

@@ -1,5 +1,5 @@
 AWSTemplateFormatVersion: "2010-09-09"
-Description: A custom domain for the regional REST API of registrar, with or without mutual TLS. See docs/DEPLOY-ACCESS.md.
+Description: A custom domain for the regional REST API of registrar, with or without mutual TLS. See docs/operate/aws-access.md.
 
 Parameters:
   ApiId: { Type: String, AllowedPattern: "[a-z0-9]+",

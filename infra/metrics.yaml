@@ -1,5 +1,5 @@
 AWSTemplateFormatVersion: "2010-09-09"
-Description: A dashboard and alarms for a registrar whose parameter Metrics is basic or detailed. See docs/METRICS.md.
+Description: A dashboard and alarms for a registrar whose parameter Metrics is basic or detailed. See docs/operate/monitoring.md.
 
 Parameters:
   TableName: { Type: String, Description: "The output of the registry's stack." }

@@ -1,4 +1,4 @@
-"""Restores the table of a registry to a point in time, under a new name: docs/DEPLOY.md, "Restore".
+"""Restores the table of a registry to a point in time, under a new name: docs/operate/aws.md, "Restore".
 
 Needs boto3, and takes credentials and region from the environment or the profile. It never writes to the source table.
 """
@@ -59,7 +59,7 @@ def enable_expiry(dynamodb, table):
 
 
 def unused_ids(dynamodb, arguments):
-    """Prints a range above the counters of all contexts. Only counters have the attribute `n` (docs/STORAGE.md)."""
+    """Prints a range above the counters of all contexts. Only counters have the attribute `n` (docs/internals/storage.md)."""
     pages = dynamodb.get_paginator("scan").paginate(TableName=arguments.source, ConsistentRead=True,
                                                     FilterExpression="attribute_exists(n)")
     counters = [int(item["n"]["N"]) for page in pages for item in page["Items"]]

@@ -1,4 +1,4 @@
-//! Whether `serve` starts closed, open or not at all (`docs/ACCESS.md`, "Close a registry").
+//! Whether `serve` starts closed, open or not at all (`docs/security/authorization.md`, "Close a registry").
 
 use registrar_http::{AccessMode, GateOptions};
 use registrar_store::Store;

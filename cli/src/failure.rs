@@ -1,4 +1,4 @@
-//! Why a command ends without success, and its exit status. `docs/CLI.md` has the table.
+//! Why a command ends without success, and its exit status. `docs/guides/command-line.md` has the table.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! The key that signs the sessions of the pages (`docs/UI.md`, "The signing key").
+//! The key that signs the sessions of the pages (`docs/guides/web-ui.md`, "The signing key").
 
 use crate::arguments::DataPlace;
 use futures_util::future::BoxFuture;

@@ -133,7 +133,7 @@ variable "search" {
 }
 
 variable "ui" {
-  description = "Adds a function for the pages at /ui, which have their own sign-in in every mode: docs/DEPLOY-UI.md."
+  description = "Adds a function for the pages at /ui, which have their own sign-in in every mode: docs/operate/aws-web-ui.md."
   type        = bool
   default     = false
 }
@@ -207,7 +207,7 @@ variable "kms_key_arn" {
 }
 
 variable "kek_kms_key_arns" {
-  description = "KMS keys that the functions use for shared KEKs: docs/KEYS.md."
+  description = "KMS keys that the functions use for shared KEKs: docs/guides/field-encryption.md."
   type        = list(string)
   default     = []
   validation {

@@ -1,4 +1,4 @@
-"""The tables of `docs/COST.md`, from `prices.tsv` and the measured units on standard input: `tests/run cost`.
+"""The tables of `docs/reference/cost.md`, from `prices.tsv` and the measured units on standard input: `tests/run cost`.
 
 It fails if the page has other tables. With REGISTRAR_WRITE_COST=1 it writes them there.
 """
@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-PAGE, MARK = HERE.parents[1] / "docs/COST.md", "<!-- tests/bench/cost.py writes the rest. -->\n"
+PAGE, MARK = HERE.parents[1] / "docs/reference/cost.md", "<!-- tests/bench/cost.py writes the rest. -->\n"
 PRICE_LIST = list(csv.DictReader((HERE / "prices.tsv").read_text().splitlines(), delimiter="\t"))
 PRICE = {row["name"]: float(row["dollars"]) for row in PRICE_LIST}
 
@@ -72,7 +72,7 @@ def main():
     if os.environ.get("REGISTRAR_WRITE_COST"):
         PAGE.write_text(prose + MARK + tables)
     elif written != tables:
-        sys.exit("docs/COST.md has other figures; REGISTRAR_WRITE_COST=1 tests/run cost writes these")
+        sys.exit("docs/reference/cost.md has other figures; REGISTRAR_WRITE_COST=1 tests/run cost writes these")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Counts the instructions of the hot paths with callgrind, and compares them with a baseline (`docs/SPEED.md`).
+"""Counts the instructions of the hot paths with callgrind, and compares them with a baseline (`docs/reference/performance.md`).
 
 Measures REGISTRAR_BIN, or the release build. The exit status is 1 if a path has grown beyond the tolerance, and 77 if the
 baseline is of another architecture.

@@ -28,7 +28,7 @@ from serve.process import Serve, binary
 LANES = 2
 TLS = ("server.pem", "server.key")
 APPROVAL = {"REGISTRAR_REQUIRE_APPROVAL": "true"}
-PICTURES = ROOT / "docs" / "ui"
+PICTURES = ROOT / "docs" / "images" / "ui"
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")).resolve()
 
 
@@ -70,7 +70,7 @@ def tour(driver):
     folder = PICTURES if os.environ.get("REGISTRAR_WRITE_PICTURES") == "1" else TARGET / "ui-pictures"
     with served() as site, served() as empty:
         names = driver.run("tour", "tour", site=site, empty=empty, folder=str(folder))
-    checks.equal(sorted(path.stem for path in PICTURES.glob("*.png")), sorted(names), "docs/ui has each picture, and no other")
+    checks.equal(sorted(path.stem for path in PICTURES.glob("*.png")), sorted(names), "docs/images/ui has each picture, and no other")
 
 
 def hostile(driver):

@@ -1,4 +1,4 @@
-// The address of every page, with its empty states and errors. Each is inspected, and some are the pictures of docs/ui.
+// The address of every page, with its empty states and errors. Each is inspected, and some are the pictures of docs/images/ui.
 const assert = require('node:assert/strict')
 const { join } = require('node:path')
 const commands = require('./commands')

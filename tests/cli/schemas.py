@@ -1,4 +1,4 @@
-"""The commands for schemas, beyond the session of docs/CLI.md."""
+"""The commands for schemas, beyond the session of docs/guides/command-line.md."""
 import json
 import os
 import pty

@@ -1,4 +1,4 @@
-"""Runs the code of a page of docs/clients/ against an empty registry: `snippets.py python|node|go|rust`."""
+"""Runs the code of a page of docs/guides/clients/ against an empty registry: `snippets.py python|node|go|rust`."""
 import os
 import re
 import subprocess
@@ -29,7 +29,7 @@ def command_of(language, code, work):
 
 
 def main(language):
-    checks, page = Checks(), (ROOT / "docs/clients" / (language.upper() + ".md")).read_text()
+    checks, page = Checks(), (ROOT / "docs/guides/clients" / (language + ".md")).read_text()
     snippets = SNIPPET.findall(page)
     assert 2 * len(snippets) == page.count("```"), "a snippet does not say what it prints"
     for number, (code, shown) in enumerate(snippets, 1):

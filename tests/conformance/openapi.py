@@ -19,7 +19,7 @@ from serve.checks import Checks
 from serve.http_client import Http
 from serve.process import Serve
 
-DOCUMENT = ROOT / "docs" / "openapi.json"
+DOCUMENT = ROOT / "docs" / "reference" / "openapi.json"
 # A fixed seed, so that two runs send the same; few requests, so that a slow core is done in minutes.
 SEED, EXAMPLES = 5, 12
 CHECKS = ["not_a_server_error", "status_code_conformance", "content_type_conformance", "response_headers_conformance",

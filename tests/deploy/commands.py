@@ -1,4 +1,4 @@
-"""What the commands of docs/DEPLOY.md would build and deploy, as the SAM CLI reads them and samconfig.toml. None is run."""
+"""What the commands of docs/operate/aws.md would build and deploy, as the SAM CLI reads them and samconfig.toml. None is run."""
 import contextlib
 import json
 import re
@@ -47,7 +47,7 @@ def each_variant_deploys_its_own_build_to_its_own_stack(_):
 
 @on("default")
 def the_documented_commands_have_valid_parameters(_):
-    text = "".join((ROOT / name).read_text() for name in ("README.md", "docs/DEPLOY.md", "docs/DEPLOY-ACCESS.md", "docs/DEPLOY-UI.md"))
+    text = "".join((ROOT / name).read_text() for name in ("README.md", "docs/operate/aws.md", "docs/operate/aws-access.md", "docs/operate/aws-web-ui.md"))
     text = text.replace("\\\n", "")
     with built():
         deploys = [options(line) for line in re.findall(r"^ *(sam deploy .*)", text, re.M)]
@@ -62,7 +62,7 @@ def the_documented_commands_have_valid_parameters(_):
 
 @on(*VARIANTS, "custom-domain")
 def every_parameter_is_documented(variant):
-    text = "".join(page.read_text() for page in ROOT.glob("docs/DEPLOY*.md"))
+    text = "".join(page.read_text() for page in ROOT.glob("docs/operate/aws*.md"))
     same([name for name in Stack(variant).values if "`%s`" % name not in text], [])
 
 

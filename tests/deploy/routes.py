@@ -54,8 +54,8 @@ def by_load_balancer(stack, method, path):
 
 
 def route_table():
-    """Each route with its function. docs/openapi.json is made from the table; only a route that writes has the answer 405."""
-    paths = json.loads((ROOT / "docs" / "openapi.json").read_text())["paths"]
+    """Each route with its function. docs/reference/openapi.json is made from the table; only a route that writes has the answer 405."""
+    paths = json.loads((ROOT / "docs" / "reference" / "openapi.json").read_text())["paths"]
     for pattern, methods in paths.items():
         for method, operation in methods.items():
             for sent in ("GET", "HEAD") if method == "get" else (method.upper(),):

@@ -5,7 +5,7 @@
     with deployed(tls=(cert_file, key_file), Ui="true") as registry:
         registry.ui_url                     # https, as a browser needs it for the cookies of the pages
 
-docs/DEPLOY-ACCESS.md, "What is tested", says what is modelled. The functions are beside the program under test.
+docs/operate/aws-access.md, "What is tested", says what is modelled. The functions are beside the program under test.
 """
 import contextlib
 import functools
@@ -59,7 +59,7 @@ class Deployment:
 
     @functools.cached_property
     def admin_key(self):
-        """The first key, made as docs/DEPLOY-ACCESS.md says."""
+        """The first key, made as docs/operate/aws-access.md says."""
         command = [binary(), "keys", "create", "--table", self.table, "--endpoint", self.cloud.url, "--region", REGION,
                    "--principal", "admin", "--role", "administrator"]
         made = subprocess.run(command, env=clean_env(stand_in.CREDENTIALS), capture_output=True, text=True, timeout=60)

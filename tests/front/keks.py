@@ -1,4 +1,4 @@
-"""Shared KEKs in the real functions, with moto as KMS: `docs/KEYS.md`."""
+"""Shared KEKs in the real functions, with moto as KMS: `docs/guides/field-encryption.md`."""
 import base64
 import subprocess
 from pathlib import Path

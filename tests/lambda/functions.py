@@ -21,7 +21,7 @@ checks = Checks()
 
 def calls():
     """Yields every call of the API, and whether it writes: the function that reads answers these with 405."""
-    for path, methods in json.loads((ROOT / "docs/openapi.json").read_text())["paths"].items():
+    for path, methods in json.loads((ROOT / "docs/reference/openapi.json").read_text())["paths"].items():
         for method, operation in methods.items():
             yield method.upper(), re.sub(r"{\w+}", "1", path), "405" in operation["responses"]
 

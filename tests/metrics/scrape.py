@@ -78,8 +78,8 @@ def each_metric_and_label_of_a_query_exists():
 
 def the_page_lists_exactly_the_metrics():
     names = {re.sub(r"^(registrar_.*)_(bucket|sum|count)$", r"\1", sample.name) for sample in samples()}
-    listed = re.findall(r"^\| `((?:registrar|kafka)_\w+)`", (ROOT / "docs/METRICS.md").read_text(), re.M)
-    checks.equal(set(listed) ^ (names | NOT_SCRAPED.keys() - {"up"}), set(), "docs/METRICS.md has each metric")
+    listed = re.findall(r"^\| `((?:registrar|kafka)_\w+)`", (ROOT / "docs/operate/monitoring.md").read_text(), re.M)
+    checks.equal(set(listed) ^ (names | NOT_SCRAPED.keys() - {"up"}), set(), "docs/operate/monitoring.md has each metric")
 
 
 def each_alarm_has_a_run_book():
@@ -87,7 +87,7 @@ def each_alarm_has_a_run_book():
     for path in [ROOT / "template.yaml", *ROOT.glob("infra/*.yaml")]:
         resources = yaml.load(path.read_text(), yaml.BaseLoader)["Resources"]
         alarms |= {name for name, resource in resources.items() if resource["Type"] == "AWS::CloudWatch::Alarm"}
-    books = re.findall(r"^### (\w+Alarm)$", (ROOT / "docs/OPERATIONS.md").read_text(), re.M)
+    books = re.findall(r"^### (\w+Alarm)$", (ROOT / "docs/operate/serve.md").read_text(), re.M)
     checks.equal(set(books), alarms, "each of %d alarms has a run book" % len(alarms))
 
 

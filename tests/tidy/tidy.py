@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[2]
 MAX_LINES = 500
 
 TOP_LEVEL = {
-    "Cargo.toml", "Cargo.lock", "README.md", "ARCHITECTURE.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", "template.yaml",
+    "Cargo.toml", "Cargo.lock", "README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", "template.yaml",
     "clippy.toml", "deny.toml", "rustfmt.toml", "samconfig.toml", "cli", "functions", "shared", "infra", "tests", "docs",
 }
 
@@ -193,39 +193,39 @@ def check_closures(meta):
 
 
 def check_dependencies_are_explained(meta):
-    architecture = text_of("ARCHITECTURE.md") if (ROOT / "ARCHITECTURE.md").exists() else ""
+    architecture = text_of("docs/internals/architecture.md") if (ROOT / "docs/internals/architecture.md").exists() else ""
     members = set(meta["workspace_members"])
     ours = {package["name"] for package in meta["packages"] if package["id"] in members}
     used = {d["name"] for p in meta["packages"] if p["id"] in members for d in p["dependencies"]} - ours
     for name in sorted(used):
         if "`%s`" % name not in architecture:
-            problem("ARCHITECTURE.md", "does not say what `%s` is for" % name)
+            problem("docs/internals/architecture.md", "does not say what `%s` is for" % name)
 
 
 def check_error_table():
     code = text_of("shared/http/src/error.rs")
     enum = re.search(r"pub enum ErrorCode \{(.*?)\n\}", code, re.S).group(1)
     in_code = {(int(number), name) for name, number in re.findall(r"^\s*(\w+) = (\d+),", enum, re.M)}
-    table = text_of("docs/ERRORS.md")
+    table = text_of("docs/reference/errors.md")
     in_docs = {(int(number), name) for number, name in re.findall(r"^\| (\d+) \| `(\w+)` \|", table, re.M)}
     for number, name in sorted(in_code - in_docs):
-        problem("docs/ERRORS.md", "lacks %d %s" % (number, name))
+        problem("docs/reference/errors.md", "lacks %d %s" % (number, name))
     for number, name in sorted(in_docs - in_code):
-        problem("docs/ERRORS.md", "has %d %s, which the code does not" % (number, name))
+        problem("docs/reference/errors.md", "has %d %s, which the code does not" % (number, name))
     if not in_code:
         problem("shared/http/src/error.rs", "no error code found by tests/tidy/tidy.py")
 
 
 def check_raised_errors():
-    """Every variant in the last column of docs/ERRORS.md is found in the source where errors are raised."""
-    named = set(re.findall(r"`((?:RegistryError|StoreError|Failure|Denied|Limit)::\w*)`", text_of("docs/ERRORS.md")))
+    """Every variant in the last column of docs/reference/errors.md is found in the source where errors are raised."""
+    named = set(re.findall(r"`((?:RegistryError|StoreError|Failure|Denied|Limit)::\w*)`", text_of("docs/reference/errors.md")))
     sources = [name for name in tracked() if re.match(r"shared/\w+/src/.*\.rs$", name)]
     texts = [text_of(name) for name in sources if name != "shared/http/src/error.rs" and not name.endswith("tests.rs")]
     for name in sorted(named):
         if not any(re.search(r"\b%s" % name, text) for text in texts):
-            problem("docs/ERRORS.md", "no file of shared/ has %s" % name)
+            problem("docs/reference/errors.md", "no file of shared/ has %s" % name)
     if not named:
-        problem("docs/ERRORS.md", "no variant of an error found by tests/tidy/tidy.py")
+        problem("docs/reference/errors.md", "no variant of an error found by tests/tidy/tidy.py")
 
 
 # The files with error texts, and strings in them that are not error texts.

@@ -1,4 +1,4 @@
-//! What `serve` does for the audit beside requests: it copies events to a file, and removes expired ones (`docs/AUDIT.md`).
+//! What `serve` does for the audit beside requests: it copies events to a file, and removes expired ones (`docs/security/audit.md`).
 
 mod file;
 

@@ -13,7 +13,7 @@ const CREDENTIALS_HELP: &str = "Credentials come from a profile, or from the fir
   REGISTRAR_API_KEY_FILE: a file with a key or a token; other users must not be able to read it
   REGISTRAR_API_KEY, SCHEMA_REGISTRY_BEARER_AUTH_TOKEN: a key or a token
   SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO: USER:PASSWORD
-docs/CLI.md describes profiles, OAuth, client certificates and SigV4.";
+docs/guides/command-line.md describes profiles, OAuth, client certificates and SigV4.";
 
 // A registry behind a URL. Clap would show a doc comment as the description of a command.
 #[derive(Debug, Args)]

@@ -108,7 +108,9 @@ impl Profile {
         let Some(table) = profiles.get(name).and_then(toml::Value::as_table) else { return Ok(None) };
         let mut values = BTreeMap::new();
         for (key, value) in table {
-            let setting = key.parse().map_err(|_| format!("{name}.{key} is no setting; docs/CLI.md lists them"))?;
+            let setting = key
+                .parse()
+                .map_err(|_| format!("{name}.{key} is no setting; docs/guides/command-line.md lists them"))?;
             let value = match value {
                 toml::Value::String(path) if key.ends_with("_file") => folder.join(path).display().to_string(),
                 toml::Value::String(text) => text.clone(),

@@ -8,7 +8,7 @@ const OF_ABSENT_PARTS: &[&str] =
 const REPLACEMENTS: &[(&[&str], &str)] = &[
     (
         &["ssl", "tls", "sni", "fips", "hsts", "protocol.map"],
-        "use REGISTRAR_TLS_CERT, REGISTRAR_TLS_KEY and REGISTRAR_TLS_CLIENT_CA (docs/IDENTITY.md)",
+        "use REGISTRAR_TLS_CERT, REGISTRAR_TLS_KEY and REGISTRAR_TLS_CLIENT_CA (docs/security/authentication.md)",
     ),
     (
         &[
@@ -23,17 +23,17 @@ const REPLACEMENTS: &[(&[&str], &str)] = &[
             "public.key",
             "confluent.metadata",
         ],
-        "use keys, REGISTRAR_HTPASSWD_FILE or REGISTRAR_ISSUERS, with roles (docs/ACCESS.md)",
+        "use keys, REGISTRAR_HTPASSWD_FILE or REGISTRAR_ISSUERS, with roles (docs/security/authorization.md)",
     ),
     (
         &["extension.class", "initializor"],
-        "no Java plugin runs here; roles and rule sets are built in (docs/ACCESS.md)",
+        "no Java plugin runs here; roles and rule sets are built in (docs/security/authorization.md)",
     ),
-    (&["encoder.secret", "encoder.old.secret"], "use REGISTRAR_KEY_FILE (docs/OPERATIONS.md)"),
+    (&["encoder.secret", "encoder.old.secret"], "use REGISTRAR_KEY_FILE (docs/operate/serve.md)"),
     (&["dos.", "rate.limit", "connection.limit"], "use REGISTRAR_REQUESTS_PER_SECOND and REGISTRAR_MAX_CONNECTIONS"),
-    (&["csrf", "reject.options"], "only web pages of REGISTRAR_ALLOWED_ORIGINS may write (docs/OPERATIONS.md)"),
-    (&["nosniff"], "use REGISTRAR_RESPONSE_HEADERS (docs/OPERATIONS.md)"),
-    (&["proxy.protocol"], "use REGISTRAR_FORWARDERS (docs/ACCESS.md)"),
+    (&["csrf", "reject.options"], "only web pages of REGISTRAR_ALLOWED_ORIGINS may write (docs/operate/serve.md)"),
+    (&["nosniff"], "use REGISTRAR_RESPONSE_HEADERS (docs/operate/serve.md)"),
+    (&["proxy.protocol"], "use REGISTRAR_FORWARDERS (docs/security/authorization.md)"),
 ];
 
 /// Returns what takes the place of a setting. `None` if the setting asks for no protection.

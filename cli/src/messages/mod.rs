@@ -1,4 +1,4 @@
-//! `encode`, `decode` and `infer` (`docs/CODECS.md`). They compute here and only fetch schemas, so any registry will do.
+//! `encode`, `decode` and `infer` (`docs/guides/codecs.md`). They compute here and only fetch schemas, so any registry will do.
 
 mod decode;
 mod encode;

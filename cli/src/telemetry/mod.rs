@@ -1,4 +1,4 @@
-//! What `serve` tells its operators: the log, metrics and traces (`docs/METRICS.md`).
+//! What `serve` tells its operators: the log, metrics and traces (`docs/operate/monitoring.md`).
 
 mod background;
 mod confluent;
@@ -12,7 +12,7 @@ use clap::Args;
 use endpoint::MetricsEndpoint;
 
 pub(crate) const VARIABLES_HELP: &str = "  REGISTRAR_REQUEST_LOG: whether each request leaves a line in the log; default false
-  OTEL_EXPORTER_OTLP_ENDPOINT: URL of a collector that gets a span for each request; docs/METRICS.md has further variables
+  OTEL_EXPORTER_OTLP_ENDPOINT: URL of a collector that gets a span for each request; docs/operate/monitoring.md has further variables
 ";
 
 #[derive(Debug, Args)]

@@ -1,4 +1,4 @@
-//! `registrar export`: `docs/EXPORT.md`.
+//! `registrar export`: `docs/guides/export.md`.
 
 use super::api::Api;
 use super::finding::listed;

@@ -1,4 +1,4 @@
-//! Who may do what: principals, actions, resources, roles, and the verdict (`docs/ACCESS.md`).
+//! Who may do what: principals, actions, resources, roles, and the verdict (`docs/security/authorization.md`).
 //!
 //! The roles are the Cedar policies in `infra/policies`. This crate judges them from a table, and a test of `registrar-cedar`
 //! shows that both agree. Nothing here does I/O or knows HTTP.

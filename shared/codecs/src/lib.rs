@@ -1,5 +1,5 @@
 //! Kafka messages between JSON and Confluent's wire format, and schemas from samples. Pure computation: the caller fetches the
-//! schemas. `docs/CODECS.md` says what the JSON of each language looks like.
+//! schemas. `docs/guides/codecs.md` says what the JSON of each language looks like.
 //!
 //! ```
 //! use registrar_codecs::{Codec, Frame, SchemaId, SchemaKey, SchemaType};

@@ -1,4 +1,4 @@
-//! The values that rules in CEL and JSON Schema get (`docs/RULES.md`, "What a rule sees").
+//! The values that rules in CEL and JSON Schema get (`docs/guides/content-rules.md`, "What a rule sees").
 
 use crate::view::{Entry, View};
 use crate::violation::Undecided;

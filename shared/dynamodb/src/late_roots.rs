@@ -1,5 +1,5 @@
 //! HTTPS that reads the authorities of the system only if it needs them. Reading them was the largest part of the start of a
-//! function (`docs/LAMBDA.md`).
+//! function (`docs/reference/lambda.md`).
 
 use crate::tls::bad_certificate;
 use aws_smithy_http_client::Connector;

@@ -12,7 +12,7 @@ const GATES: usize = 4_096;
 /// A larger item would push out many small ones, and is read from the table almost as fast.
 const LARGEST_ITEM: usize = 64 << 10;
 
-/// The rules by name, so that the explorer of races can leave each out and see a stale answer (`docs/EMBEDDED.md`).
+/// The rules by name, so that the explorer of races can leave each out and see a stale answer (`docs/internals/embedded.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CacheRule {
     /// The keys of a plan are removed before its commit.

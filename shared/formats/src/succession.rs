@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 const RESERVED: &str = "confluent:reserved";
 
-/// Returns whether a check by `level` regards disabled versions (`docs/STATES.md`).
+/// Returns whether a check by `level` regards disabled versions (`docs/guides/version-states.md`).
 pub fn regards_disabled(level: Level) -> bool {
     level.is_transitive()
 }

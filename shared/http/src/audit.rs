@@ -1,4 +1,4 @@
-//! The author of a request's events, and the copy of all events to a second sink (`docs/AUDIT.md`).
+//! The author of a request's events, and the copy of all events to a second sink (`docs/security/audit.md`).
 
 use crate::dto::audit::EventDto;
 use crate::gate::Caller;

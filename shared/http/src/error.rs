@@ -18,7 +18,7 @@ use registrar_store::StoreError;
 use serde::Serialize;
 use strum::VariantArray;
 
-/// The numbers in `error_code`. docs/ERRORS.md says when each is answered, and which variants of errors become it.
+/// The numbers in `error_code`. docs/reference/errors.md says when each is answered, and which variants of errors become it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 #[allow(missing_docs, reason = "rest-api.md §5 gives each by its number")]
 pub enum ErrorCode {

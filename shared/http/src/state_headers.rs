@@ -1,4 +1,4 @@
-//! The headers of an answer about a version that is deprecated or disabled (`docs/STATES.md`).
+//! The headers of an answer about a version that is deprecated or disabled (`docs/guides/version-states.md`).
 
 use crate::response_headers::add;
 use http::header::WARNING;

@@ -1,4 +1,4 @@
-//! Tokens, passwords and certificates, checked and turned into principals (`docs/IDENTITY.md`).
+//! Tokens, passwords and certificates, checked and turned into principals (`docs/security/authentication.md`).
 //!
 //! The caller gives the time. No error and no `Debug` output has a credential in it.
 

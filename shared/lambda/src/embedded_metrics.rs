@@ -1,4 +1,4 @@
-//! Metrics as lines of the log, in the embedded metric format of CloudWatch (`docs/METRICS.md`).
+//! Metrics as lines of the log, in the embedded metric format of CloudWatch (`docs/operate/monitoring.md`).
 
 use registrar_metrics::{Metric, MetricKind, Recorder, Series};
 use serde_json::{Value, json};

@@ -49,7 +49,7 @@ impl std::error::Error for InitError {}
 /// metadata, encrypted by AWS KMS, whose endpoint `REGISTRAR_KMS_ENDPOINT` may change. `REGISTRAR_KEK_KMS_KEY_ARNS` lists the
 /// keys for shared KEKs. [`registrar_http::VARIABLES`] are the other settings.
 /// Credentials are read from the environment only: they do not change while an instance lives, and other
-/// sources would cost start-up time. `AWS_CA_BUNDLE` holds for every service of AWS. `docs/DEPLOY-ACCESS.md` has the settings of
+/// sources would cost start-up time. `AWS_CA_BUNDLE` holds for every service of AWS. `docs/operate/aws-access.md` has the settings of
 /// the fronts.
 pub async fn run(access: Access, codecs: CodecOptions) -> Result<(), lambda_runtime::Error> {
     run_with(access, codecs, None).await

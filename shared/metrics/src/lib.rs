@@ -1,4 +1,4 @@
-//! The names of all metrics, and the recorder of a process (`docs/METRICS.md`).
+//! The names of all metrics, and the recorder of a process (`docs/operate/monitoring.md`).
 //!
 //! Every layer records here. The entry point installs the [`Recorder`] that knows the format: Prometheus in `serve`, the embedded
 //! format of CloudWatch in the functions. Without a recorder, a measurement is one atomic load.

@@ -1,4 +1,4 @@
-//! A content rule: a demand on the schemas that are registered (`docs/RULES.md`).
+//! A content rule: a demand on the schemas that are registered (`docs/guides/content-rules.md`).
 
 use crate::{SchemaType, Subject};
 use strum::VariantArray;
@@ -71,7 +71,7 @@ impl ContentRuleName {
 
 /// The types of rules. The table stores the position of a type, so a new one comes last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
-#[allow(missing_docs, reason = "docs/RULES.md describes each")]
+#[allow(missing_docs, reason = "docs/guides/content-rules.md describes each")]
 pub enum ContentRuleType {
     MaxSize,
     NamingConvention,

@@ -1,4 +1,4 @@
-//! The states of a version (`docs/STATES.md`).
+//! The states of a version (`docs/guides/version-states.md`).
 
 use strum::VariantArray;
 

@@ -1,7 +1,7 @@
 //! Use cases of the registry: what each request reads, decides and commits.
 //!
 //! Nothing here knows HTTP or builds a key. Every method is one operation that takes effect at one instant, or not at
-//! all. An operation that another writer overtook starts again (`retry`). The design is `docs/STORAGE.md`.
+//! all. An operation that another writer overtook starts again (`retry`). The design is `docs/internals/storage.md`.
 
 mod access;
 mod alias;

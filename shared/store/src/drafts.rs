@@ -1,4 +1,4 @@
-//! The drafts of a subject: one item lists them, and each has an item with its content (`docs/DRAFTS.md`).
+//! The drafts of a subject: one item lists them, and each has an item with its content (`docs/guides/drafts.md`).
 //!
 //! A draft never changes, and its number is never given again. So the list alone decides whether a draft exists.
 

@@ -1,4 +1,4 @@
-//! The life of an intent (`docs/STORAGE.md`, "Intents"): it is opened, its pins and chunks are written, and then either its
+//! The life of an intent (`docs/internals/storage.md`, "Intents"): it is opened, its pins and chunks are written, and then either its
 //! registration commits, or it is closed and cleared.
 
 use crate::attributes::{Attributes, binary, number};

@@ -1,4 +1,4 @@
-//! Where each item lives: partition and sort keys (design: `docs/STORAGE.md`).
+//! Where each item lives: partition and sort keys (design: `docs/internals/storage.md`).
 //!
 //! `%`, `/` and `#` in names are escaped, so no subject or context can form another's key. Keys of a context start
 //! with its dot; the few global ones do not.
@@ -43,7 +43,7 @@ impl Scope {
 
 /// The address of one item.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[allow(missing_docs, reason = "`items` and docs/STORAGE.md say what each item holds")]
+#[allow(missing_docs, reason = "`items` and docs/internals/storage.md say what each item holds")]
 pub enum Key {
     Head(Subject),
     Version(Subject, Version),

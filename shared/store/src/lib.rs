@@ -1,7 +1,7 @@
 //! The table of the registry: key layout, item codecs, transaction plans and the one retry loop.
 //!
 //! Reads are strongly consistent and typed. Every change is one [`Plan`], a value whose conditions have names, sent as
-//! one transaction of a [`table::Table`]. The protocol behind the plans is `docs/STORAGE.md`.
+//! one transaction of a [`table::Table`]. The protocol behind the plans is `docs/internals/storage.md`.
 //! Nothing here can parse a schema.
 
 mod access;

@@ -61,7 +61,7 @@ pub struct Guard {
     pub test: Test,
 }
 
-/// The conditions of the protocol. Each is necessary: a schedule goes wrong without it (`docs/STORAGE.md`).
+/// The conditions of the protocol. Each is necessary: a schedule goes wrong without it (`docs/internals/storage.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum GuardName {
     /// The subject is as it was read.

@@ -1,5 +1,5 @@
 //! The guards of the protocol by name, so that tests can leave each out and see what goes wrong: the conditions of each
-//! transaction, and the steps that are no conditions. `docs/STORAGE.md` says what each is for.
+//! transaction, and the steps that are no conditions. `docs/internals/storage.md` says what each is for.
 
 use crate::Store;
 use crate::plan::GuardName;

@@ -11,7 +11,7 @@ use registrar_model::{ContextName, Guid, NamePattern, SchemaId, Subject, Version
 const FIRST_ROWS: usize = 10;
 
 impl Store {
-    /// Every version row of a subject, ascending. Rows may be newer than a head read before; see `docs/STORAGE.md`.
+    /// Every version row of a subject, ascending. Rows may be newer than a head read before; see `docs/internals/storage.md`.
     pub async fn versions(&self, subject: &Subject) -> Result<Vec<VersionRow>, StoreError> {
         let items = self.query(Range::all(key::subject_pk(subject), key::VERSION_PREFIX)).await?;
         items.iter().map(VersionRow::decode).collect()

@@ -1,4 +1,4 @@
-//! Writing and repairing search hints (`docs/STORAGE.md`, "Search hints").
+//! Writing and repairing search hints (`docs/internals/storage.md`, "Search hints").
 //!
 //! A subject has one hint for each lookup row. It is written before the commit that makes the row, and removed in the transaction
 //! that removes the row. The store does not know what its tokens mean.

@@ -1,7 +1,7 @@
 //! Ids: counters of a context, one for each range that ids are given from.
 //!
 //! Each is an item of its own, known by the first id of its range. So writers with different ranges never write the same
-//! item: replication between regions replaces whole items, and a counter must never go back (`docs/OPERATIONS.md`).
+//! item: replication between regions replaces whole items, and a counter must never go back (`docs/operate/serve.md`).
 
 use crate::attributes::Attributes;
 use crate::key::{self, Key};

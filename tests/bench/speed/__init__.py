@@ -1,1 +1,1 @@
-"""The parts of `tests/bench/run` (`docs/SPEED.md`)."""
+"""The parts of `tests/bench/run` (`docs/reference/performance.md`)."""

@@ -1,4 +1,4 @@
-"""SQLite without a registry, through Python's `sqlite3`, over a copy of the items that the server wrote (`docs/STORAGE.md`)."""
+"""SQLite without a registry, through Python's `sqlite3`, over a copy of the items that the server wrote (`docs/internals/storage.md`)."""
 import contextlib
 import itertools
 import os

@@ -1,4 +1,4 @@
-"""Field encryption of the official Python client against `serve`, with its local KMS driver: `docs/KEYS.md`.
+"""Field encryption of the official Python client against `serve`, with its local KMS driver: `docs/guides/field-encryption.md`.
 
 The client encrypts. The registry keeps the rule, the KEK and the wrapped DEKs; for a shared KEK it also makes and unwraps them.
 """

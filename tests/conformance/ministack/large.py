@@ -12,7 +12,7 @@ from serve.http_client import Http
 from serve.process import Serve
 from server import CREDENTIALS, Engine, error
 
-# As in docs/HOSTILE.md.
+# As in docs/reference/limits.md.
 MEMORY_MB = 256
 checks = Checks()
 

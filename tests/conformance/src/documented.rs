@@ -37,7 +37,7 @@ pub fn check(cases: &[Case], answers: &Answers, all: bool) -> Result<String> {
         problems.extend(document.unshown());
     }
     if !problems.is_empty() {
-        return Err(format!("not as docs/openapi.json says:\n{}", problems.join("\n")));
+        return Err(format!("not as docs/reference/openapi.json says:\n{}", problems.join("\n")));
     }
     let (members, parameters) = (document.members.len(), document.parameters.len());
     Ok(format!("OpenAPI document: {checked} answers as documented; {members} members, {parameters} parameters shown"))

@@ -12,7 +12,7 @@ fn main() -> ExitCode {
 
 fn run() -> Result<()> {
     let suite = Suite::load(None)?;
-    let list = read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/spec/endpoints.tsv"))?;
+    let list = read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/internals/spec/endpoints.tsv"))?;
     let endpoints = ours()?;
     let (table, problems) = report(&endpoints, &list, &registrar_http::document()?, suite.cases());
     print(table.trim_end());

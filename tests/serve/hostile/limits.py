@@ -1,4 +1,4 @@
-"""Exceeds each limit of `docs/HOSTILE.md` once: the refusal has its status, its code, and the name of the setting."""
+"""Exceeds each limit of `docs/reference/limits.md` once: the refusal has its status, its code, and the name of the setting."""
 import json
 import select
 

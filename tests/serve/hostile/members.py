@@ -4,7 +4,7 @@ from pathlib import Path
 
 from serve.raw_http import Bad, request
 
-DOCUMENT = json.loads((Path(__file__).resolve().parents[3] / "docs" / "openapi.json").read_text())
+DOCUMENT = json.loads((Path(__file__).resolve().parents[3] / "docs" / "reference" / "openapi.json").read_text())
 WRONG = [None, True, 0, -1, 1.5, 10 ** 30, "", "x", "\ud800", [], ["x"], [[None]], {}, {"x": 1}, [{}]]
 NUMBERS = ["-1", "0", "2147483648", "-2147483649", "9223372036854775808", "1" * 400, "1.5", "1e9", "0x1", "", " 1", "+1",
            "%00", "NaN", "latest", "%F0%9D%9F%99"]

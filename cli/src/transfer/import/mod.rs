@@ -1,4 +1,4 @@
-//! `registrar import`: `docs/MIGRATION.md`.
+//! `registrar import`: `docs/guides/migrate.md`.
 
 mod journal;
 mod mapping;

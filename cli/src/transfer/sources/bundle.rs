@@ -1,4 +1,4 @@
-//! An inventory as one file of JSON Lines. `docs/EXPORT.md` has the format.
+//! An inventory as one file of JSON Lines. `docs/guides/export.md` has the format.
 
 use super::signature::{self, SigningKey};
 use crate::transfer::files::checksum;

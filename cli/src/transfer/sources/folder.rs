@@ -1,4 +1,4 @@
-//! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/EXPORT.md` has the format.
+//! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/guides/export.md` has the format.
 
 use crate::transfer::config;
 use crate::transfer::files::{self, at, checksum};

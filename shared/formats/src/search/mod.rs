@@ -1,4 +1,4 @@
-//! Finding schemas by names, documentation, tags and owners (`docs/SEARCH.md`).
+//! Finding schemas by names, documentation, tags and owners (`docs/guides/search.md`).
 //!
 //! [`hint_of`] makes a few bytes from a content. [`SearchTerms::may_match`] tells from them which contents cannot match, and
 //! [`SearchTerms::matches`] judges the others by their text.

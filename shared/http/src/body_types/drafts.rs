@@ -1,4 +1,4 @@
-//! Drafts (`docs/DRAFTS.md`).
+//! Drafts (`docs/guides/drafts.md`).
 
 use super::schema::{METADATA, REFERENCE, RULE_SET, schema_types};
 use super::shape::Shape::{Choice, Integer, List, Object, Text, Time};

@@ -1,4 +1,4 @@
-//! The results of a search (`docs/SEARCH.md`).
+//! The results of a search (`docs/guides/search.md`).
 
 use super::Shape::{Choice, Flag, Integer, List, Object, Text};
 use super::Type;

@@ -1,4 +1,4 @@
-//! The shapes of values, as data. `docs/openapi.json` is made from them, and messages about a body of the wrong shape have their
+//! The shapes of values, as data. `docs/reference/openapi.json` is made from them, and messages about a body of the wrong shape have their
 //! names. They convert and check no value: readers in `dto` do that for bodies, and handlers for parameters.
 
 /// A JSON value, or the text of a parameter.

@@ -1,4 +1,4 @@
-//! The states of versions and the summary of a subject (`docs/STATES.md`).
+//! The states of versions and the summary of a subject (`docs/guides/version-states.md`).
 
 use super::schema::schema_types;
 use super::settings::{levels, modes};

@@ -1,4 +1,4 @@
-//! The variables of access and audit (`docs/ACCESS.md`, `docs/IDENTITY.md`, `docs/AUDIT.md`).
+//! The variables of access and audit (`docs/security/authorization.md`, `docs/security/authentication.md`, `docs/security/audit.md`).
 
 use super::{BOOLEAN, COUNT_OR_NONE, ServerSettings, Variable, Why, boolean, set};
 use crate::gate::policy::parse_grants;

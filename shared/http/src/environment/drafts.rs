@@ -1,4 +1,4 @@
-//! The variables of approval and of strict names (`docs/DRAFTS.md`).
+//! The variables of approval and of strict names (`docs/guides/drafts.md`).
 
 use super::{BOOLEAN, Variable, boolean, set};
 

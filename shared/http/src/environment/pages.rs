@@ -1,4 +1,4 @@
-//! The variables of the pages (`docs/UI.md`).
+//! The variables of the pages (`docs/guides/web-ui.md`).
 
 use super::{BOOLEAN, Variable, boolean, set};
 use crate::PAGES_PATH;

@@ -1,4 +1,4 @@
-//! Codes and texts of the errors of drafts, and of the settings that refuse new versions (`docs/DRAFTS.md`).
+//! Codes and texts of the errors of drafts, and of the settings that refuse new versions (`docs/guides/drafts.md`).
 
 use super::ErrorCode as Code;
 use registrar_model::{MAX_STRICT_NAME, Subject};

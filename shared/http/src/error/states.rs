@@ -1,4 +1,4 @@
-//! The texts of errors about the states of versions (`docs/STATES.md`).
+//! The texts of errors about the states of versions (`docs/guides/version-states.md`).
 
 use super::ErrorCode;
 use registrar_model::{Subject, Version};

@@ -44,9 +44,9 @@ fn variant(failure: &Failure) -> String {
     }
 }
 
-/// The last column of docs/ERRORS.md.
+/// The last column of docs/reference/errors.md.
 fn raised_as(code: u16) -> &'static str {
-    let rows = include_str!("../../../../docs/ERRORS.md").lines();
+    let rows = include_str!("../../../../docs/reference/errors.md").lines();
     let row = rows.into_iter().find(|row| row.starts_with(&format!("| {code} |"))).unwrap();
     row.trim_end_matches('|').rsplit('|').next().unwrap()
 }
@@ -60,7 +60,10 @@ fn check(failure: impl Into<Failure>, status: u16, code: u16, message: &str) {
     let (actual_status, body) = refusal.into_parts();
     assert_eq!((actual_status.as_u16(), body.error_code, body.message.as_str()), (status, code, message));
     assert_eq!(detail.is_some(), status >= 500, "the log gets what the client does not");
-    assert!(raised_as(code).contains(&format!("`{variant}`")), "docs/ERRORS.md does not name {variant} for {code}");
+    assert!(
+        raised_as(code).contains(&format!("`{variant}`")),
+        "docs/reference/errors.md does not name {variant} for {code}"
+    );
     if let Some((_, setting)) = message.rsplit_once("(REGISTRAR_") {
         let name = format!("REGISTRAR_{}", setting.trim_end_matches(')'));
         assert!(VARIABLES.iter().any(|variable| variable.name == name), "no setting is called {name}");
@@ -373,7 +376,7 @@ fn store_failures_keep_their_detail_from_the_client() {
         let failure = RegistryError::Store(error).into();
         let variant = variant(&failure);
         let refusal = refusal(failure, Some(route), false);
-        assert!(raised_as(code).contains(&format!("`{variant}`")), "docs/ERRORS.md: {variant} for {code}");
+        assert!(raised_as(code).contains(&format!("`{variant}`")), "docs/reference/errors.md: {variant} for {code}");
         assert!(refusal.detail.as_ref().is_some_and(|detail| detail.contains("table t")), "{refusal:?}");
         let (actual, body) = refusal.into_parts();
         assert_eq!((actual.as_u16(), body.error_code, body.message.as_str()), (status, code, message));

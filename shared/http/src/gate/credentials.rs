@@ -39,7 +39,7 @@ pub(super) enum Proof {
 }
 
 impl From<Refused> for Failure {
-    #[expect(clippy::use_self, reason = "docs/ERRORS.md names the text to search for")]
+    #[expect(clippy::use_self, reason = "docs/reference/errors.md names the text to search for")]
     fn from(refused: Refused) -> Self {
         match refused {
             Refused::Invalid(why) => Unauthenticated(why),

@@ -1,4 +1,4 @@
-//! The one layer that finds out who sends a request and what that principal may do (`docs/ACCESS.md`).
+//! The one layer that finds out who sends a request and what that principal may do (`docs/security/authorization.md`).
 //!
 //! `passage` is the way of a request through it. `credentials` reads headers and connection, `callers` reads key and policy.
 //! The rule of each route is in `routes::rule`.

@@ -29,9 +29,9 @@ pub(super) const WARNING: &str =
     "Code 299, and whether the version is deprecated or disabled. Absent if it is enabled.";
 pub(super) const ALLOW: &str = "The methods of the path.";
 
-const ERRORS: &str = include_str!("../../../../docs/ERRORS.md");
+const ERRORS: &str = include_str!("../../../../docs/reference/errors.md");
 
-/// When an error is answered, as docs/ERRORS.md says it. Empty for a number that is not in its table.
+/// When an error is answered, as docs/reference/errors.md says it. Empty for a number that is not in its table.
 pub(super) fn meaning(code: u16) -> &'static str {
     let of = |line: &'static str| {
         let mut cells = line.strip_prefix('|')?.split('|').map(str::trim);

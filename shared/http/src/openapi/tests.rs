@@ -15,10 +15,14 @@ fn printed() -> String {
 fn the_checked_in_file_is_the_document() {
     let printed = printed();
     if std::env::var_os("REGISTRAR_WRITE_OPENAPI").is_some() {
-        std::fs::write(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/openapi.json"), printed).unwrap();
+        std::fs::write(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/openapi.json"), printed)
+            .unwrap();
         return;
     }
-    assert!(printed == DOCUMENT, "docs/openapi.json is not what the routes say. To write it anew:\n  {REWRITE}");
+    assert!(
+        printed == DOCUMENT,
+        "docs/reference/openapi.json is not what the routes say. To write it anew:\n  {REWRITE}"
+    );
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The place of the pages for people, `/ui` (`docs/UI.md`).
+//! The place of the pages for people, `/ui` (`docs/guides/web-ui.md`).
 //!
 //! This crate has no pages itself, so the functions of the API carry none. It hands a request below `/ui` to [`Pages`], with a
 //! [`Visit`] by which they call the routes.

@@ -1,4 +1,4 @@
-//! The list of audit events: a call of our own (`docs/AUDIT.md`).
+//! The list of audit events: a call of our own (`docs/security/audit.md`).
 
 use super::parameters::{CURSOR, EVENT_SUBJECT, FROM, LIMIT, NEWEST_FIRST};
 use super::route::{About, Route, Success};

@@ -1,4 +1,4 @@
-//! Content rules and the dry run of a registration (`docs/RULES.md`): additions of ours.
+//! Content rules and the dry run of a registration (`docs/guides/content-rules.md`): additions of ours.
 
 use super::SCHEMA_EXAMPLE;
 use super::parameters::{FORCE_REGISTER, NORMALIZE};

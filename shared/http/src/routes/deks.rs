@@ -1,4 +1,4 @@
-//! The DEKs of the key registry (rest-api.md appendix B; `docs/KEYS.md`).
+//! The DEKs of the key registry (rest-api.md appendix B; `docs/guides/field-encryption.md`).
 
 use super::keks::{GROUP, WHOLE, invalid, kek_name};
 use super::parameters::{ALGORITHM, DELETED_KEYS, LIMIT, OFFSET, PERMANENT, REWRAP};

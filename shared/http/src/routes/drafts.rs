@@ -1,4 +1,4 @@
-//! Drafts and their approval: calls of our own (`docs/DRAFTS.md`).
+//! Drafts and their approval: calls of our own (`docs/guides/drafts.md`).
 
 use super::SCHEMA_EXAMPLE;
 use super::content_rules::{NO_DRY_RUN, refuse_dry_run};

@@ -1,4 +1,4 @@
-//! The KEKs of the key registry (rest-api.md appendix B; `docs/KEYS.md`).
+//! The KEKs of the key registry (rest-api.md appendix B; `docs/guides/field-encryption.md`).
 
 use super::parameters::{DEK_SUBJECT_PREFIXES, DELETED_KEYS, LIMIT, OFFSET, PERMANENT, TEST_SHARING};
 use super::route::{About, Route, Success};

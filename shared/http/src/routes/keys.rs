@@ -1,4 +1,4 @@
-//! The keys of principals: calls of our own (`docs/ACCESS.md`).
+//! The keys of principals: calls of our own (`docs/security/authorization.md`).
 
 use super::route::{About, Route, Success};
 use super::rule::Rule;

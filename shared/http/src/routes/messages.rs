@@ -1,4 +1,4 @@
-//! Encoding, decoding and inference: calls of our own (`docs/CODECS.md`).
+//! Encoding, decoding and inference: calls of our own (`docs/guides/codecs.md`).
 
 use super::parameters::SUBJECT;
 use super::route::{About, Route, Success};

@@ -6,13 +6,13 @@
 //! 2. Read it in the handler, with a function of `query.rs`: `call.query.flag(&NAME)`, `text`, `integer` or `all`.
 //! 3. If the registry needs the value, add a field to the options in `shared/registry/src/request.rs`, and use it in the
 //!    operation. Lists are filtered in `shared/registry/src/reading/`.
-//! 4. Describe it in `docs/spec/rest-api.md`, and name it in the row of the call in `docs/spec/endpoints.tsv` and in
+//! 4. Describe it in `docs/internals/spec/rest-api.md`, and name it in the row of the call in `docs/internals/spec/endpoints.tsv` and in
 //!    `tests/conformance/endpoints.tsv`. A list has `[]` after its name.
 //! 5. Add a case to `tests/conformance/cases/` that sends it.
-//! 6. `REGISTRAR_WRITE_OPENAPI=1 cargo test -p registrar-http openapi` writes `docs/openapi.json`.
+//! 6. `REGISTRAR_WRITE_OPENAPI=1 cargo test -p registrar-http openapi` writes `docs/reference/openapi.json`.
 //! 7. `cargo test -p registrar-conformance --test endpoints` fails if the route, one of the lists or the cases lack it.
 //!    `REGISTRAR_CASES=sc- REGISTRAR_ENTRY=service cargo test -p registrar --test conformance` runs the cases of one file.
-//! 8. Name it in `CHANGELOG.md`; if Confluent does not have it, also in `docs/COMPATIBILITY.md`.
+//! 8. Name it in `CHANGELOG.md`; if Confluent does not have it, also in `docs/reference/compatibility.md`.
 //!
 //! To add a call: declare its route above its handler, list it in [`ROUTES`], and go on with step 4.
 

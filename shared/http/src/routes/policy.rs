@@ -1,4 +1,4 @@
-//! Grants and own policies, and the explanation of a verdict: calls of our own (`docs/ACCESS.md`).
+//! Grants and own policies, and the explanation of a verdict: calls of our own (`docs/security/authorization.md`).
 
 use super::keys::key_id;
 use super::parameters::{ACTION, GROUP, KEY_ID, PRINCIPAL, RESOURCE};

@@ -1,4 +1,4 @@
-//! The search: a call of our own (`docs/SEARCH.md`).
+//! The search: a call of our own (`docs/guides/search.md`).
 
 use super::parameters::{CURSOR, DELETED, LATEST_ONLY, LIMIT, OFFSET, SUBJECT_PREFIX};
 use super::route::{About, Parameter, Route, Success};

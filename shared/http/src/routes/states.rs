@@ -1,4 +1,4 @@
-//! The states of versions, undelete, and the summary of a subject: calls of our own (`docs/STATES.md`).
+//! The states of versions, undelete, and the summary of a subject: calls of our own (`docs/guides/version-states.md`).
 
 use super::content_rules::{NO_DRY_RUN, refuse_dry_run};
 use super::parameters::{DELETED, FORCE_REGISTER};

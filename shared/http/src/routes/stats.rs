@@ -1,4 +1,4 @@
-//! The census: a call of our own (`docs/METRICS.md`).
+//! The census: a call of our own (`docs/operate/monitoring.md`).
 
 use super::route::{About, Route, Success};
 use super::rule::Rule;

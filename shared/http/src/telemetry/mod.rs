@@ -1,4 +1,4 @@
-//! What a request leaves for operators: metrics, a line in the log and a span (`docs/METRICS.md`).
+//! What a request leaves for operators: metrics, a line in the log and a span (`docs/operate/monitoring.md`).
 
 mod otel_settings;
 mod trace_context;

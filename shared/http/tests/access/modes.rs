@@ -70,8 +70,10 @@ async fn probes_read_the_table_once_a_second(table: TestTable) {
 
 async fn the_policies_of_the_documentation_are_explained(table: TestTable) {
     let closed = Closed::new(table).await;
-    let cedar =
-        include_str!("../../../../docs/ACCESS.md").split("```").find_map(|block| block.strip_prefix("cedar")).unwrap();
+    let cedar = include_str!("../../../../docs/security/authorization.md")
+        .split("```")
+        .find_map(|block| block.strip_prefix("cedar"))
+        .unwrap();
     closed.done("PUT /x/policy", &json!({"cedar": cedar, "grants": {"jwt:corp:*": ["viewer"]}})).await;
     let id =
         closed.done("POST /x/keys", &json!({"principal": "a", "attributes": {"context": ".t"}})).await["id"].clone();

@@ -1,4 +1,4 @@
-//! The members of answers that pages use. `docs/openapi.json` says what each means.
+//! The members of answers that pages use. `docs/reference/openapi.json` says what each means.
 
 use registrar_model::{Metadata, Reference, SchemaType, Subject};
 use serde::{Deserialize, Deserializer};

@@ -1,4 +1,4 @@
-//! The audit trail, newest first (`docs/AUDIT.md`).
+//! The audit trail, newest first (`docs/security/audit.md`).
 
 use crate::address::{Address, PageName};
 use crate::api::Listed;

@@ -1,4 +1,4 @@
-//! The decoder of messages: hex or base64 in, JSON out (`docs/CODECS.md`).
+//! The decoder of messages: hex or base64 in, JSON out (`docs/guides/codecs.md`).
 
 use super::lookup::id_route;
 use crate::address::PageName;

@@ -1,4 +1,4 @@
-//! Drafts: their list on the page of a subject, and the page that approves or discards one (`docs/DRAFTS.md`).
+//! Drafts: their list on the page of a subject, and the page that approves or discards one (`docs/guides/drafts.md`).
 
 use super::difference;
 use super::register::Registered;

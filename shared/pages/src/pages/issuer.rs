@@ -1,4 +1,4 @@
-//! Signing in with an issuer, by the authorization code flow of OIDC (`docs/IDENTITY.md`).
+//! Signing in with an issuer, by the authorization code flow of OIDC (`docs/security/authentication.md`).
 
 use super::sign_in::{begin_session, destination};
 use crate::address::PageName;

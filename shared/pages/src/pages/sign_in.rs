@@ -108,7 +108,7 @@ pub(crate) fn sign_out(page: &Page<'_>) -> Answer {
 }
 
 /// The browser gets a new session, to which no earlier token belongs. No server remembers sessions, so a copy of the old cookie
-/// stays valid until its end (`docs/UI.md`, "Sessions").
+/// stays valid until its end (`docs/guides/web-ui.md`, "Sessions").
 pub(crate) fn begin_session(page: &Page<'_>, visitor: Visitor, mut response: Response<Bytes>) -> Answer {
     response.headers_mut().append(SET_COOKIE, page.signer.write(Cookie::Session, &Session::new(visitor)?)?);
     Ok(response)

@@ -1,4 +1,4 @@
-//! The numbers of the census, and charts of the audit events of the last days (`docs/METRICS.md`).
+//! The numbers of the census, and charts of the audit events of the last days (`docs/operate/monitoring.md`).
 
 use super::audit::in_words;
 use crate::address::{Address, PageName};

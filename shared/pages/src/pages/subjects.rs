@@ -142,7 +142,7 @@ async fn search(page: &Page<'_>, words: &str, prefix: &str) -> Result<Listed<Hit
     Ok(hits)
 }
 
-/// The terms of `docs/SEARCH.md`. The last one is a prefix, since it may still be typed.
+/// The terms of `docs/guides/search.md`. The last one is a prefix, since it may still be typed.
 fn terms(words: &str, by: &str) -> String {
     if words.contains('"') {
         let names_kind = words.split('"').next().is_some_and(|before| before.contains(':'));

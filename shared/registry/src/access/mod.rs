@@ -1,4 +1,4 @@
-//! Rights within operations, and the operations on keys, policy and audit (`docs/ACCESS.md`).
+//! Rights within operations, and the operations on keys, policy and audit (`docs/security/authorization.md`).
 //!
 //! `http` judges the resource that a path names. An operation judges all that it finds by itself.
 

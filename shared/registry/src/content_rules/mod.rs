@@ -1,4 +1,4 @@
-//! Content rules (`docs/RULES.md`): `manage` keeps them, `enforce` applies them to a schema.
+//! Content rules (`docs/guides/content-rules.md`): `manage` keeps them, `enforce` applies them to a schema.
 
 mod enforce;
 mod error;

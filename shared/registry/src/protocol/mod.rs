@@ -1,4 +1,4 @@
-//! Parts that keep operations correct while other writers commit (`docs/STORAGE.md`): the state of a subject as one read
+//! Parts that keep operations correct while other writers commit (`docs/internals/storage.md`): the state of a subject as one read
 //! found it, with the rows that agree with it, the lock of a subject, and the sweep after a permanent delete.
 
 mod lookup_after;

@@ -1,4 +1,4 @@
-//! The search of versions (`docs/SEARCH.md`). Hints name the candidates; heads, rows and contents decide.
+//! The search of versions (`docs/guides/search.md`). Hints name the candidates; heads, rows and contents decide.
 
 use super::AT_A_TIME;
 use super::listed_rows::Listed;

@@ -1,4 +1,4 @@
-//! Approving a draft: an ordinary registration whose transaction also removes the draft (`docs/DRAFTS.md`).
+//! Approving a draft: an ordinary registration whose transaction also removes the draft (`docs/guides/drafts.md`).
 
 use super::claims::Claims;
 use super::prepared_schema::stored_references;

@@ -1,4 +1,4 @@
-//! Making a soft-deleted version live again (`docs/STATES.md`). It keeps its number, id and state, and is checked as a
+//! Making a soft-deleted version live again (`docs/guides/version-states.md`). It keeps its number, id and state, and is checked as a
 //! registration is: by the mode, by its targets, and against the live versions.
 
 use super::claims::Claims;

@@ -1,4 +1,4 @@
-//! Keys and policy in the table, and the read by which a request is authorized (`docs/ACCESS.md`).
+//! Keys and policy in the table, and the read by which a request is authorized (`docs/security/authorization.md`).
 
 mod keys;
 mod policy;

@@ -1,4 +1,4 @@
-//! Audit events: written in the transaction of their change, read by subject or by time (`docs/AUDIT.md`).
+//! Audit events: written in the transaction of their change, read by subject or by time (`docs/security/audit.md`).
 
 mod event;
 mod trail;

@@ -1,4 +1,4 @@
-//! The census: how many subjects, versions and schemas the table has (`docs/METRICS.md`).
+//! The census: how many subjects, versions and schemas the table has (`docs/operate/monitoring.md`).
 //!
 //! A counter in every transaction would make all writers conflict. So a commit only adds its change in memory, and the entry point
 //! of the process saves the sum to one of several items. No answer about a schema depends on them.

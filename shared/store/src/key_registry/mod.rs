@@ -1,4 +1,4 @@
-//! KEKs and DEKs in the table (`docs/STORAGE.md`, "The key registry").
+//! KEKs and DEKs in the table (`docs/internals/storage.md`, "The key registry").
 
 mod items;
 mod plans;

@@ -1,4 +1,4 @@
-//! The transactions of the protocol (`docs/STORAGE.md`), made from the items that were read and a decision. Nothing here
+//! The transactions of the protocol (`docs/internals/storage.md`), made from the items that were read and a decision. Nothing here
 //! reads or sends. Only the nonces of sealed values are random.
 
 mod associations;

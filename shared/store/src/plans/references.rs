@@ -1,4 +1,4 @@
-//! Taking references and giving them back (`docs/STORAGE.md`, "References").
+//! Taking references and giving them back (`docs/internals/storage.md`, "References").
 
 use crate::attributes::number;
 use crate::items::head::{DELETED_THROUGH, INCOMING_REFERENCES_REVISION, LATEST, STRONG};

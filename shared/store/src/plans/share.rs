@@ -1,4 +1,4 @@
-//! The uses of a popular id, counted apart from its fingerprint (`docs/STORAGE.md`, "Shares").
+//! The uses of a popular id, counted apart from its fingerprint (`docs/internals/storage.md`, "Shares").
 
 use crate::attributes::number;
 use crate::items::Share;

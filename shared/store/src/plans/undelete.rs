@@ -1,4 +1,4 @@
-//! Making a soft-deleted version live again (`docs/STORAGE.md`, "States and undelete").
+//! Making a soft-deleted version live again (`docs/internals/storage.md`, "States and undelete").
 
 use super::delete_version::lookup_item;
 use super::references::release;

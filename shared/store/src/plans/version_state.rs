@@ -1,4 +1,4 @@
-//! Changing the state of a version (`docs/STORAGE.md`, "States and undelete").
+//! Changing the state of a version (`docs/internals/storage.md`, "States and undelete").
 
 use super::delete_version::lookup_item;
 use super::{Seen, set_version};

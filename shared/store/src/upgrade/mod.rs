@@ -1,4 +1,4 @@
-//! The upgrade of a table from layout 1 (`docs/STORAGE.md`, "Layouts").
+//! The upgrade of a table from layout 1 (`docs/internals/storage.md`, "Layouts").
 //!
 //! It scans the table part by part. The layout item says how far it has come, and each change of an item may be repeated, so
 //! it can be stopped at any moment and started again.

@@ -1,4 +1,4 @@
-//! What has changed between two states of a table, by the items of `docs/STORAGE.md`. It reads no event.
+//! What has changed between two states of a table, by the items of `docs/internals/storage.md`. It reads no event.
 
 use registrar_harness::Items;
 use registrar_harness::schemas::subject;

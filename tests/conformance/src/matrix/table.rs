@@ -1,4 +1,4 @@
-//! The file `access.json`: calls with their verdicts, written by hand from `docs/ACCESS.md`.
+//! The file `access.json`: calls with their verdicts, written by hand from `docs/security/authorization.md`.
 
 use crate::Result;
 use crate::exchange::{Reply, Request};

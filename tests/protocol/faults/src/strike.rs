@@ -13,7 +13,7 @@ use crate::row::Row;
 use crate::served_table::{Answer, ServedTable};
 
 /// The beginnings of the codes that report a failure of the table: 50001, or 50002 if the operation has it
-/// (`docs/ERRORS.md`).
+/// (`docs/reference/errors.md`).
 pub const TABLE: &str = "\"error_code\":5000";
 
 /// The run of an operation without faults.
