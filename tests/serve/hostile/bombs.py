@@ -65,8 +65,8 @@ def full(count):
     ]
 
 
-def odd():
-    """Small schemas that are expensive to parse."""
+def odd(url):
+    """Small schemas that are expensive to parse. One refers to `url`."""
     names = "n" * 2000
     nested = joined(500, lambda n: '{"name":"f%d","type":%s}' % (n, record("", "T%d" % n)))
     wide = joined(3000, lambda n: '{"type":"fixed","name":"F%d","size":1}' % n)
@@ -89,7 +89,7 @@ def odd():
         ("JSON, $ref to itself", "JSON", '{"$ref":"#"}'),
         ("JSON, $refs in a circle", "JSON", '{"definitions":{"a":{"$ref":"#/definitions/b"},"b":{"$ref":"#/definitions/a"}},"$ref":"#/definitions/a"}'),
         ("JSON, $dynamicRef in a circle", "JSON", '{"$schema":"https://json-schema.org/draft/2020-12/schema","$dynamicAnchor":"a","allOf":[{"$dynamicRef":"#a"}]}'),
-        ("JSON, $ref to a server", "JSON", '{"$ref":"http://169.254.169.254/latest/meta-data"}'),
+        ("JSON, $ref to a server", "JSON", '{"$ref":"%s"}' % url),
         ("JSON, $ref to a file", "JSON", '{"$ref":"file:///etc/passwd"}'),
         ("JSON, a URI of 100,000 letters", "JSON", '{"$id":"http://%s"}' % ("a" * 100000)),
         ("JSON, ids within ids", "JSON", '{"properties":{"a":{"$id":"%s"' % ("a/" * 400) + ',"properties":{"a":{"$id":"%s"' % ("b/" * 400) + "}}" * 2 + "}}"),

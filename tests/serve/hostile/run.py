@@ -6,6 +6,8 @@
 """
 import json
 import os
+import select
+import socket
 import sys
 import tempfile
 import time
@@ -118,6 +120,12 @@ def survey(http):
     checks.true(not partial, "nothing is there in part: %d versions looked at" % versions, "; ".join(partial[:5]))
 
 
+def odd_schemas(attack):
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        attack.kind("bombs", tables.odd("http://%s:%d/schema" % listener.getsockname()))
+        attack.checks.equal(select.select([listener], [], [], 0)[0], [], "the URL of a $ref gets no connection")
+
+
 def kinds(server, attack, polite, wanted):
     """The kinds of hostile input, by name."""
     http = lambda: Http(server.url, timeout=120)
@@ -125,7 +133,7 @@ def kinds(server, attack, polite, wanted):
         ("bodies of 10 MB", lambda: (attack.kind("large bodies", tables.large(), threads=2), crowd(attack))),
         ("100,000 deep", lambda: attack.kind("deep", tables.deep())),
         ("a million fields", lambda: attack.kind("full", tables.full())),
-        ("bombs", lambda: attack.kind("bombs", tables.odd())),
+        ("bombs", lambda: odd_schemas(attack)),
         ("long checks", lambda: checks_that_take_long(http(), attack)),
         ("bad bodies", lambda: attack.kind("bad bodies, each call", members.bodies(), threads=2)),
         ("wrong types", lambda: attack.kind("wrong types, each member", members.wrong_types())),

@@ -64,8 +64,8 @@ def full():
             yield Bad("%s: 60,000 %s" % (path, what), request("POST", path % ("full-" + what.replace(" ", "-")), schema_body(kind, text)), "ok")
 
 
-def odd():
-    for what, kind, text in bombs.odd():
+def odd(url):
+    for what, kind, text in bombs.odd(url):
         for path in READERS:
             yield Bad("%s: %s" % (path, what), request("POST", path % "odd", schema_body(kind, text)), "ok")
     rules = lambda rule: {"schema": '"int"', "ruleSet": {"domainRules": rule}}

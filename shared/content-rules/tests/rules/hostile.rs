@@ -5,6 +5,8 @@ use registrar_content_rules::verify;
 use registrar_model::ContentRuleType::{JsonSchema, MaxSize, NamingConvention, Regex};
 use registrar_model::{ContentRule, SchemaType, Severity};
 use serde_json::{Value, json};
+use std::io::ErrorKind;
+use std::net::TcpListener;
 
 const STEPS: u64 = 300_000;
 const SPENT: &str = "r: the rules take more than 300000 steps (REGISTRAR_MAX_CHECK_STEPS)";
@@ -44,7 +46,6 @@ fn rules_without_a_bound_are_refused() {
             (rule(Regex, &json!({ "pattern": "((a{1000}){1000}){1000}" })), "size limit"),
             (rule(Regex, &json!({ "pattern": "(".repeat(30_000) })), "invalid"),
             (rule(Regex, &json!({ "pattern": r"(a)\1" })), "invalid"),
-            (schema_rule(&json!({ "$ref": "http://169.254.169.254/latest" })), "no subschema"),
             (schema_rule(&json!({ "$ref": "file:///etc/passwd" })), "no subschema"),
             (schema_rule(&json!({ "$ref": "#/const", "const": { "pattern": "(" } })), "no subschema"),
             (schema_rule(&json!({ "$ref": "#" })), "levels deep"),
@@ -58,6 +59,15 @@ fn rules_without_a_bound_are_refused() {
             assert!(refusal.contains(reason) && refusal.len() < 500, "{:.80}: {refusal:.600}", rule.config);
         }
     });
+}
+
+#[test]
+fn a_reference_to_a_server_is_not_fetched() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    listener.set_nonblocking(true).unwrap();
+    let url = format!("http://{}/schema", listener.local_addr().unwrap());
+    assert!(verify(&schema_rule(&json!({ "$ref": url }))).unwrap_err().contains("no subschema"));
+    assert_eq!(listener.accept().unwrap_err().kind(), ErrorKind::WouldBlock, "the listener has seen a connection");
 }
 
 #[test]
