@@ -48,8 +48,8 @@ Parameters:
     Type: String
     # A second fence beside `Access`, and closed by default, too.
     Default: 127.0.0.1/32
-    AllowedPattern: "[0-9A-Fa-f.:]+/[0-9]{1,3}(,[0-9A-Fa-f.:]+/[0-9]{1,3})*"
-    ConstraintDescription: address ranges such as 203.0.113.0/24, with commas between and no spaces
+    AllowedPattern: " *[0-9A-Fa-f.:]+(/[0-9]{1,3})? *(, *[0-9A-Fa-f.:]+(/[0-9]{1,3})? *)*"
+    ConstraintDescription: addresses or ranges such as 203.0.113.0/24, with commas between
     Description: >-
       Address ranges that may call the API, such as 203.0.113.0/24, with commas between. 0.0.0.0/0 is every address.
   VpcEndpointIds: { Type: String, Default: "", AllowedPattern: "(vpce-[0-9a-f]+(,vpce-[0-9a-f]+)*)?",
@@ -84,7 +84,7 @@ Parameters:
     Description: "Whether another region writes the table. If true, the functions refuse every write and have no right to write." }
   Architecture: { Type: String, Default: arm64, AllowedValues: [arm64, x86_64],
     Description: "Processor of the functions. The build compiles for the same one." }
-  MemorySize: { Type: Number, Default: 512, MinValue: 256, MaxValue: 10240,
+  MemorySize: { Type: Number, Default: 512, MinValue: 128, MaxValue: 10240,
     Description: "Memory of each function in MB. Processor time grows with it." }
   ReaderConcurrency: { Type: String, Default: "none", AllowedPattern: "none|0|[1-9][0-9]*",
     Description: "Reserved concurrency of the read function, which is also its limit. 0 stops the function." }
@@ -334,7 +334,8 @@ Resources:
               Condition: !If
                 - IsPrivate
                 - StringNotEquals: { "aws:SourceVpce": !Split [",", !Ref VpcEndpointIds] }
-                - NotIpAddress: { "aws:SourceIp": !Split [",", !Ref AllowedCidrs] }
+                # The inner Split and the Join remove spaces.
+                - NotIpAddress: { "aws:SourceIp": !Split [",", !Join ["", !Split [" ", !Ref AllowedCidrs]]] }
             # An Allow here would let in callers whom neither IAM nor an own authorizer allows. A user pool needs it, and so does
             # a method without authorization. The stage is named, since a `*` in its place also matches methods and paths.
             - !If

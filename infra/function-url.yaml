@@ -9,8 +9,10 @@ Metadata:
   cfn-lint: { config: { ignore_checks: [W1100] } }
 
 Parameters:
-  ExistingTable: { Type: String, AllowedPattern: "[A-Za-z0-9_.-]{3,255}",
-    Description: "Name of the table, such as the output TableName of template.yaml." }
+  ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
+    Description: "Name of the table, such as the output TableName of template.yaml. Required, unless TableName is set." }
+  TableName: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
+    Description: "Another name of the parameter ExistingTable." }
   # template.yaml describes the parameters from here on.
   AnonymousRead: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   Grants: { Type: String, Default: "", AllowedPattern: '(\{.*\})?' }
@@ -24,7 +26,7 @@ Parameters:
   AuditDays: { Type: Number, Default: 400, MinValue: 0, MaxValue: 36500 }
   Replica: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   Architecture: { Type: String, Default: arm64, AllowedValues: [arm64, x86_64] }
-  MemorySize: { Type: Number, Default: 512, MinValue: 256, MaxValue: 10240 }
+  MemorySize: { Type: Number, Default: 512, MinValue: 128, MaxValue: 10240 }
   WriterConcurrency: { Type: String, Default: "none", AllowedPattern: "none|0|[1-9][0-9]*" }
   AlarmTopicArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+)?" }
   Rollout:
@@ -52,6 +54,16 @@ Parameters:
   KekKmsKeyArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+(,(?!$)|$))*' }
 
 Rules:
+  ATableIsNamed:
+    RuleCondition: !Equals [!Ref ExistingTable, ""]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref TableName, ""]]
+        AssertDescription: Set ExistingTable to the name of the table.
+  OneTableIsNamed:
+    RuleCondition: !And [!Not [!Equals [!Ref ExistingTable, ""]], !Not [!Equals [!Ref TableName, ""]]]
+    Assertions:
+      - Assert: !Equals [!Ref ExistingTable, !Ref TableName]
+        AssertDescription: ExistingTable and TableName name different tables. Empty one of them.
   DataKeysHaveAKey:
     RuleCondition: !Not [!Equals [!Ref KmsDataKeys, ""]]
     Assertions:
@@ -65,6 +77,7 @@ Rules:
         AssertDescription: KmsKeyArn encrypts the registry's own metadata. Take another key for KekKmsKeyArns.
 
 Conditions:
+  ByTableName: !Equals [!Ref ExistingTable, ""]
   ReadsSecrets: !Not [!Equals [!Ref SecretArns, ""]]
   Encrypts: !Not [!Equals [!Ref KmsDataKeys, ""]]
   IsReplica: !Equals [!Ref Replica, "true"]
@@ -93,14 +106,14 @@ Globals:
     # The list names every parameter that is part of a version; template.yaml says why.
     Tracing: &tracing !Select
       - 0
-      - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref Replica, !Ref IdRange,
+      - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref TableName, !Ref Replica, !Ref IdRange,
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
          !Ref KekKmsKeyArns,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
          !Ref AuditDays, !Ref Metrics, !Ref RequestLog]
     Environment:
       Variables:
-        REGISTRAR_TABLE: !Ref ExistingTable
+        REGISTRAR_TABLE: &table !If [ByTableName, !Ref TableName, !Ref ExistingTable]
         REGISTRAR_REPLICA: !If [IsReplica, "true", !Ref AWS::NoValue]
         REGISTRAR_ID_RANGE: !Ref IdRange
         REGISTRAR_SEARCH: !Ref Search
@@ -149,7 +162,9 @@ Resources:
               Sid: ReadTable
               Effect: Allow
               Action: [dynamodb:GetItem, dynamodb:BatchGetItem, dynamodb:Query]
-              Resource: &tableArn !Sub arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${ExistingTable}
+              Resource: &tableArn !Sub
+                - arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${Table}
+                - Table: *table
             - &decrypt !If
               - Encrypts
               - Sid: DecryptDataKeys
@@ -299,6 +314,9 @@ Resources:
   TableThrottleAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
+    Metadata:
+      # W1030 says that the name of the table may be empty. The rule ATableIsNamed excludes that.
+      cfn-lint: { config: { ignore_checks: [W1030] } }
     Properties:
       <<: *alarm
       AlarmDescription: DynamoDB throttles the table
@@ -306,9 +324,9 @@ Resources:
       Metrics:
         - { Id: result, Expression: "SUM(METRICS())" }
         - { Id: reads, ReturnData: false, MetricStat: { Period: 60, Stat: Sum, Metric: {
-            Namespace: AWS/DynamoDB, MetricName: ReadThrottleEvents, Dimensions: [{ Name: TableName, Value: !Ref ExistingTable }] } } }
+            Namespace: AWS/DynamoDB, MetricName: ReadThrottleEvents, Dimensions: [{ Name: TableName, Value: *table }] } } }
         - { Id: writes, ReturnData: false, MetricStat: { Period: 60, Stat: Sum, Metric: {
-            Namespace: AWS/DynamoDB, MetricName: WriteThrottleEvents, Dimensions: [{ Name: TableName, Value: !Ref ExistingTable }] } } }
+            Namespace: AWS/DynamoDB, MetricName: WriteThrottleEvents, Dimensions: [{ Name: TableName, Value: *table }] } } }
 
 Outputs:
   Url:

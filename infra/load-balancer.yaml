@@ -39,7 +39,7 @@ Parameters:
   AuditDays: { Type: Number, Default: 400, MinValue: 0, MaxValue: 36500 }
   Replica: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   Architecture: { Type: String, Default: arm64, AllowedValues: [arm64, x86_64] }
-  MemorySize: { Type: Number, Default: 512, MinValue: 256, MaxValue: 10240 }
+  MemorySize: { Type: Number, Default: 512, MinValue: 128, MaxValue: 10240 }
   ReaderConcurrency: { Type: String, Default: "none", AllowedPattern: "none|0|[1-9][0-9]*" }
   WriterConcurrency: { Type: String, Default: "none", AllowedPattern: "none|0|[1-9][0-9]*" }
   AlarmTopicArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+)?" }

@@ -31,8 +31,8 @@ variable "memory_size" {
   type        = number
   default     = 512
   validation {
-    condition     = var.memory_size >= 256
-    error_message = "A function needs at least 256 MB."
+    condition     = var.memory_size >= 128
+    error_message = "A function needs at least 128 MB."
   }
 }
 

@@ -14,10 +14,11 @@ OTHER = {
     "UserPoolArn": POOL["UserPoolArn"] + "2", "UserPoolScopes": "registry/read", "AuthorizerArn": OWN_AUTHORIZER["AuthorizerArn"] + "2",
     "Grants": '{"*":["viewer"]}', "Issuers": "[]", "SecretArns": SECRET, "AccessCacheSeconds": 5, "AuditDays": 0, "AuditLogGroup": "audit",
     "KekKmsKeyArns": KEYS["KmsKeyArn"] + "3", "UiUrl": "https://a.example/ui", "UiDashboardUrl": "https://b.example/",
+    "TableName": "restored",
 }
 # What a parameter needs beside it.
 BESIDE = {"UserPoolArn": POOL, "UserPoolScopes": POOL, "AuthorizerArn": OWN_AUTHORIZER, "StageName": OWN_AUTHORIZER,
-          "CertificateRules": {"TrustStoreArn": TRUST_STORE}}
+          "CertificateRules": {"TrustStoreArn": TRUST_STORE}, "TableName": {"ExistingTable": "", "TableName": "schemas"}}
 
 
 @functools.cache

@@ -1,5 +1,5 @@
 """Who can reach each variant."""
-from deploy.stack import APIS, CERTIFICATE, OWN_AUTHORIZER, POOL, TRUST_STORE, UI, VARIANTS, Stack, on, refuses, same
+from deploy.stack import APIS, CERTIFICATE, OWN_AUTHORIZER, POOL, TOPIC, TRUST_STORE, UI, VARIANTS, Stack, on, refuses, same
 
 MODES = [{}, {"Access": "iam"}, POOL, OWN_AUTHORIZER, {"Access": "report-only"}, {"Access": "anonymous"}]
 
@@ -17,7 +17,9 @@ def a_regional_api_is_closed_but_for_its_ranges(variant):
         denies(Stack(variant, **mode), {"NotIpAddress": {"aws:SourceIp": ["127.0.0.1/32"]}})
     for ranges in (["0.0.0.0/0"], ["203.0.113.0/24", "2001:db8::/32"]):
         denies(Stack(variant, AllowedCidrs=",".join(ranges)), {"NotIpAddress": {"aws:SourceIp": ranges}})
-    for value in ("", "203.0.113.0", "203.0.113.0/24, 198.51.100.0/24", "203.0.113.0/24,"):
+    denies(Stack(variant, AllowedCidrs=" 203.0.113.0/24 ,  198.51.100.7, ::1 "),
+           {"NotIpAddress": {"aws:SourceIp": ["203.0.113.0/24", "198.51.100.7", "::1"]}})
+    for value in ("", " ", "203.0.113.0/2 4", "203.0.113.0/24 198.51.100.0/24", "203.0.113.0/24,"):
         assert refuses(variant, AllowedCidrs=value), value
 
 
@@ -85,6 +87,17 @@ def the_way_around_a_custom_domain_can_be_closed(variant):
 def every_method_is_throttled(variant):
     (setting,) = Stack(variant).one("Stage")["MethodSettings"]
     same([setting[key] for key in ("ResourcePath", "HttpMethod", "ThrottlingRateLimit", "ThrottlingBurstLimit")], ["/*", "*", "500", "200"])
+
+
+@on("function-url")
+def table_name_is_another_name_of_existing_table(variant):
+    def effects(**parameters):
+        stack = Stack(variant, AlarmTopicArn=TOPIC, Ui="true", **parameters)
+        return [stack.all(kind) for kind in ("Function", "Role", "Alarm")]
+
+    same(effects(ExistingTable="", TableName="first"), effects(ExistingTable="first"))
+    same(effects(ExistingTable="first", TableName="first"), effects(ExistingTable="first"))
+    assert refuses(variant, ExistingTable="") and refuses(variant, ExistingTable="first", TableName="second")
 
 
 @on("function-url")

@@ -28,8 +28,8 @@ def concurrency_is_reserved_only_if_asked(variant):
 
 
 @on(*VARIANTS)
-def memory_is_at_least_256_mb(variant):
-    same((refuses(variant, MemorySize=255), refuses(variant, MemorySize=256)), (True, False))
+def memory_is_at_least_128_mb(variant):
+    same((refuses(variant, MemorySize=127), refuses(variant, MemorySize=128)), (True, False))
 
 
 @on(*VARIANTS)
