@@ -10,7 +10,7 @@ use crate::tls::Tls;
 use crate::{access, audit};
 use hyper_util::server::graceful::GracefulShutdown;
 use registrar_http::{PageOptions, ServedPages, parse_key_file, service};
-use registrar_identity::read_secret_file;
+use registrar_identity::read_key_file;
 use registrar_registry::Registry;
 use registrar_store::Keyring;
 use std::io::Write;
@@ -31,6 +31,7 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
     if !ignored.is_empty() {
         tracing::warn!("these settings mean nothing here and are ignored: {}", ignored.join(", "));
     }
+    settings.http.telemetry.log_warning();
     if !settings.registry.key_providers.is_empty() {
         tracing::warn!(
             "the local key provider is for development and tests: REGISTRAR_LOCAL_KMS_SECRET opens every DEK"
@@ -92,7 +93,7 @@ fn pages(options: &PageOptions, place: &DataPlace, is_read_only: bool, has_tls: 
 }
 
 pub(crate) fn read_keys(file: &Path) -> Result<Keyring, String> {
-    let text = String::from_utf8(read_secret_file(file)?).map_err(|error| error.to_string());
+    let text = String::from_utf8(read_key_file(file)?).map_err(|error| error.to_string());
     text.and_then(|text| parse_key_file(&text)).map_err(|error| format!("key file {}: {error}", file.display()))
 }
 

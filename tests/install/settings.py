@@ -74,6 +74,17 @@ def check_effects(checks):
         checks.equal(http.post("/subjects/a/versions", {"schema": '"int"'}).status, 200, "no limit without its filter")
 
 
+def check_variables_of_other_programs(checks):
+    names = ["SSL_TRUSTSTORE_LOCATION", "SSL_TRUSTSTORE_PASSWORD", "SSL_KEYSTORE_PASSWORD", "SSL_CA_LOCATION", "TLS_VERIFY", "AUTH",
+             "AUTH_TOKEN", "OAUTH_CLIENT_SECRET", "SASL_JAAS_CONFIG", "SECURITY_PROTOCOL", "SERVICE_PORT_TLS"]
+    with tempfile.TemporaryFile("w+") as log, started(theirs(**dict.fromkeys(names, SECRET)), log=log) as http:
+        checks.equal(http.get("/subjects").status, 200, "variables of clients and of Kubernetes do not stop the start")
+        log.seek(0)
+        text = log.read()
+        checks.true(all("SCHEMA_REGISTRY_" + name in text for name in names) and SECRET not in text, "the log names them", text)
+    check_refusal(checks, theirs(LISTENERS="https://127.0.0.1:0", SSL_ENABLED_PROTOCOLS="TLSv1.3"), [], "SSL_ENABLED_PROTOCOLS")
+
+
 def check_files(checks, file):
     flags = ["--properties", str(file)]
     check_refusal(checks, {}, flags, file.name)
@@ -91,5 +102,6 @@ def run(checks):
     for name, value, part in REFUSED:
         check_refusal(checks, theirs(**{name: value}), [], "SCHEMA_REGISTRY_" + name, part)
     check_effects(checks)
+    check_variables_of_other_programs(checks)
     with tempfile.TemporaryDirectory() as folder:
         check_files(checks, Path(folder, "registry.properties"))

@@ -67,10 +67,14 @@ def lost_spans_are_logged():
 def a_wrong_setting_is_named():
     for name, value in [("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "secret:4318"), ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc"),
                         ("OTEL_EXPORTER_OTLP_HEADERS", "secret"), ("OTEL_TRACES_SAMPLER", "xray"), ("OTEL_BSP_SCHEDULE_DELAY", "0"),
-                        ("REGISTRAR_REQUEST_LOG", "1")]:
-        env = clean_env({"OTEL_EXPORTER_OTLP_ENDPOINT": "http://collector.invalid", name: value})
-        done = subprocess.run([binary(), "serve", *MEMORY], env=env, capture_output=True, text=True, timeout=60)
-        checks.true(done.returncode == 2 and name in done.stderr and "secret" not in done.stderr, "refused: " + name, repr(done))
+                        ("OTEL_EXPORTER_OTLP_CERTIFICATE", "/missing"), ("OTEL_RESOURCE_ATTRIBUTES", "secret")]:
+        with collector() as (env, posts), Watched(*MEMORY, env=env | {name: value}) as server:
+            checks.equal((server.http.get("/").status, server.stop(), posts.empty()), (200, 0, True), "serve runs without traces: " + name)
+            warning = str(server.logged("traces are off"))
+            checks.true(name in warning and "secret" not in warning, "the warning names " + name, warning)
+    done = subprocess.run([binary(), "serve", *MEMORY], env=clean_env({"REGISTRAR_REQUEST_LOG": "1"}), capture_output=True, text=True,
+                          timeout=60)
+    checks.true(done.returncode == 2 and "REGISTRAR_REQUEST_LOG" in done.stderr, "a variable of our own is refused", repr(done))
 
 
 if __name__ == "__main__":

@@ -45,10 +45,13 @@ impl ConfluentSettings {
                 add(&mut pending, rest, &name, &value.to_string_lossy());
             }
         }
+        let of_others = take_those_of_other_programs(&mut pending);
         for (name, value) in file.map(read_file).transpose()?.unwrap_or_default() {
             add(&mut pending, name.strip_prefix(PREFIX).unwrap_or(&name), &name, &value);
         }
-        Self::translate(pending)
+        let mut settings = Self::translate(pending)?;
+        settings.ignored.extend(of_others);
+        Ok(settings)
     }
 
     fn translate(mut pending: Pending) -> Result<Self, String> {
@@ -92,6 +95,16 @@ impl ConfluentSettings {
         let refusal = || format!("{origin}={value} is not one listener such as http://0.0.0.0:8081");
         own.or_else(|| address_of(&value)).map(Some).ok_or_else(refusal)
     }
+}
+
+/// Removes the variables that look like a protection but switch none on in Confluent's server, and returns their names.
+/// Clients and Kubernetes use the prefix, too.
+fn take_those_of_other_programs(variables: &mut Pending) -> Vec<String> {
+    let has_https = variables.get("listeners").is_some_and(|given| given.value.to_ascii_lowercase().contains("https:"));
+    let is_of_another = |property: &String, given: &mut GivenValue| {
+        protection::replacement(property, &given.value).is_some() && !protection::is_of_server(property, has_https)
+    };
+    variables.extract_if(.., is_of_another).map(|(_, given)| given.origin).collect()
 }
 
 fn read_file(file: &str) -> Result<Vec<(String, String)>, String> {

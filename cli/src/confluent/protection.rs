@@ -36,6 +36,42 @@ const REPLACEMENTS: &[(&[&str], &str)] = &[
     (&["proxy.protocol"], "use REGISTRAR_FORWARDERS (docs/security/authorization.md)"),
 ];
 
+/// Beginnings of the settings with which Confluent's server protects itself. A plugin needs one of them to be loaded.
+const OF_SERVER: &[&str] = &[
+    "authentication.",
+    "confluent.",
+    "connector.connection.limit",
+    "csrf.",
+    "dos.",
+    "enable.fips",
+    "hsts.",
+    "ldap.",
+    "listener.",
+    "metadata.encoder.",
+    "network.traffic.",
+    "nosniff.",
+    "oauthbearer.",
+    "proxy.protocol.",
+    "public.key.path",
+    "reject.options.",
+    "resource.extension.",
+    "rest.servlet.",
+    "schema.registry.resource.extension.",
+    "server.connection.limit",
+    "sni.",
+    "ssl.client.auth",
+    "ssl.principal.",
+    "super.users",
+    "websocket.servlet.",
+];
+
+/// Whether a setting would protect Confluent's server. Clients have the same names for TLS as the server, where they count only
+/// for an HTTPS listener, and the trust store only with `ssl.client.auth`.
+pub(super) fn is_of_server(property: &str, has_https: bool) -> bool {
+    let is_of_listener = has_https && property.starts_with("ssl.") && !property.starts_with("ssl.truststore.");
+    is_of_listener || OF_SERVER.iter().any(|start| property.starts_with(start))
+}
+
 /// Returns what takes the place of a setting. `None` if the setting asks for no protection.
 pub(super) fn replacement(property: &str, value: &str) -> Option<&'static str> {
     let is_off = ["false", "none"].iter().any(|off| value.eq_ignore_ascii_case(off));

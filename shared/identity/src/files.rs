@@ -7,23 +7,40 @@ use std::io::Read;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-/// Writing by the group, and reading or writing by others. The group may read: Kubernetes shares a secret that way.
-const FORBIDDEN_MODE: u32 = 0o026;
+const WRITABLE_BY_GROUP_OR_OTHERS: u32 = 0o022;
+/// The group may read: Kubernetes shares a secret that way.
+const READABLE_BY_OTHERS: u32 = 0o004;
 
-/// Reads a file, unless others may read it, or its group or others may write it. The error names the file.
+/// Reads a credential, unless others may read it, or its group or others may write it. The error names the file.
 pub fn read_secret_file(path: &Path) -> Result<Vec<u8>, String> {
+    read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS | READABLE_BY_OTHERS).map(|(bytes, _)| bytes)
+}
+
+/// Reads keys that encrypt data and let nobody in, unless the group or others may write the file. If others may read it, as
+/// Kubernetes mounts a secret by default, the log gets a warning.
+pub fn read_key_file(path: &Path) -> Result<Vec<u8>, String> {
+    let (bytes, mode) = read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS)?;
+    if mode & READABLE_BY_OTHERS != 0 {
+        let name = path.display();
+        tracing::warn!("other users may read the key file {name} (mode {mode:o}); run: chmod 600 {name}");
+    }
+    Ok(bytes)
+}
+
+/// Returns the content and the permissions of a file that has none of the `forbidden` permissions.
+fn read_unless(path: &Path, forbidden: u32) -> Result<(Vec<u8>, u32), String> {
     let name = path.display();
     let unreadable = |error| format!("cannot read {name}: {error}");
     let mut file = File::open(path).map_err(unreadable)?;
     let metadata = file.metadata().map_err(unreadable)?;
-    let mode = metadata.mode() & 0o777;
     // The mode of a pipe, as in `<(command)`, says nothing about who can open it.
-    if metadata.is_file() && mode & FORBIDDEN_MODE != 0 {
+    let mode = if metadata.is_file() { metadata.mode() & 0o777 } else { 0 };
+    if mode & forbidden != 0 {
         return Err(format!("other users may read or change {name} (mode {mode:o}); run: chmod 600 {name}"));
     }
     let mut bytes = Vec::new();
     file.read_to_end(&mut bytes).map_err(unreadable)?;
-    Ok(bytes)
+    Ok((bytes, mode))
 }
 
 /// Reads the certificates of a PEM file, at least one.

@@ -22,6 +22,7 @@ pub(crate) fn read(
     let http = &mut settings.http;
     http.access = access;
     http.telemetry = Telemetry::from_environment(lookup)?;
+    http.telemetry.log_warning();
     // Instances share no counter.
     http.gate.requests_per_second = 0;
     let mode = *http.gate.mode.get_or_insert(AccessMode::Keys);

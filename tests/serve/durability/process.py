@@ -150,7 +150,11 @@ def sensitive_metadata():
                 checks.equal(client.get("/config/s").json["defaultMetadata"], metadata, "%s: config in clear" % name)
                 server.stop()
             checks.equal(on_disk(data, secret), name == "clear", "%s: only without a key is it in the files" % name)
-        with Serve(*ANY, "--data", data, env={"REGISTRAR_KEY_FILE": keys}) as server:
+        # As Kubernetes mounts a secret.
+        os.chmod(keys, 0o644)
+        with tempfile.TemporaryFile("w+") as log, Serve(*ANY, "--data", data, env={"REGISTRAR_KEY_FILE": keys}, log=log) as server:
+            log.seek(0)
+            checks.true("chmod 600 " + keys in log.read(), "a key file that others can read gets a warning", "no warning")
             found = Http(server.url).get("/schemas/ids/1")
             checks.equal(found.json["metadata"], metadata, "REGISTRAR_KEY_FILE: read after a restart")
             server.stop()

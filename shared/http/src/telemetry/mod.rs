@@ -19,16 +19,30 @@ pub struct Telemetry {
     pub logs_requests: bool,
     /// `None` without traces. The entry point exports them.
     pub traces: Option<Arc<Traces>>,
+    /// Why the variables of OpenTelemetry cannot be followed.
+    why_no_traces: Option<String>,
 }
 
 impl Telemetry {
     /// Reads `REGISTRAR_REQUEST_LOG` and the variables of OpenTelemetry. An error names the variable.
+    ///
+    /// The variables of OpenTelemetry are often set for all programs of a host or a cluster, so one that cannot be followed is no
+    /// error. It switches traces off, and [`Self::log_warning`] names it.
     pub fn from_environment(lookup: &dyn Fn(&str) -> Option<String>) -> Result<Self, String> {
         let lookup = |name: &str| lookup(name).filter(|value| !value.is_empty());
         let flag = |value: String| value.parse().map_err(|_| format!("{REQUEST_LOG}: '{value}' is not true or false"));
+        let otel = otel_settings::read(&lookup);
         Ok(Self {
             logs_requests: lookup(REQUEST_LOG).map_or(Ok(false), flag)?,
-            traces: otel_settings::read(&lookup)?.map(Traces::new).map(Arc::new),
+            why_no_traces: otel.as_ref().err().cloned(),
+            traces: otel.ok().flatten().map(Traces::new).map(Arc::new),
         })
+    }
+
+    /// Logs why traces are off although the environment asks for them. The settings may be read before there is a log.
+    pub fn log_warning(&self) {
+        if let Some(why) = &self.why_no_traces {
+            tracing::warn!("traces are off: {why}");
+        }
     }
 }
