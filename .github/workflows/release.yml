@@ -40,7 +40,7 @@ jobs:
       - run: infra/release/program.sh "$TARGET"
       - name: The program runs, and has the version of the tag
         run: |
-          version=$("$PROGRAM" --version)
+          version=$("$PROGRAM" -V)
           [ "$GITHUB_REF_TYPE" != tag ] || [ "$version" = "registrar ${GITHUB_REF_NAME#v}" ]
       - name: The image becomes healthy with a read-only root
         if: endsWith(matrix.target, '-musl')

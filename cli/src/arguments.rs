@@ -65,7 +65,7 @@ pub(crate) enum DataPlace {
 
 #[derive(Parser)]
 #[command(name = "registrar", version, about = "A Confluent-compatible schema registry over one DynamoDB table")]
-#[command(after_help = EXIT_HELP)]
+#[command(after_help = EXIT_HELP, long_version = crate::version::LONG_VERSION.as_str())]
 pub(crate) struct Cli {
     #[command(subcommand)]
     command: Command,

@@ -34,6 +34,7 @@ mod trace;
 mod transfer;
 mod upgrade;
 mod verify_items;
+mod version;
 
 use arguments::Arguments;
 use failure::Failure;

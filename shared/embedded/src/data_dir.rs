@@ -22,7 +22,7 @@ const FIRST_DATABASE: &str = "registrar.db";
 /// The first word of the format file.
 const FORMAT_NAME: &str = "registrar-data";
 /// The format that this program writes, and the newest that it reads.
-const FORMAT_NUMBER: u32 = 2;
+pub const FORMAT_NUMBER: u32 = 2;
 
 /// A locked folder. Until the value is dropped, no other process opens it (or, for a read-only folder, writes to it).
 #[derive(Debug)]

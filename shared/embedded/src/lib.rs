@@ -24,6 +24,7 @@ mod writer;
 pub use backup::backup;
 pub use cache::{CacheRule, ItemCache};
 pub use cached::Cached;
+pub use data_dir::FORMAT_NUMBER;
 pub use error::OpenError;
 pub use folder::Folder;
 pub use memory::Memory;

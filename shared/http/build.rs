@@ -1,0 +1,34 @@
+//! Tells an optimized build which commit it is of, unless `REGISTRAR_COMMIT` says so.
+//!
+//! A debug build is not told, since each commit would compile it again.
+
+use std::env;
+use std::path::Path;
+use std::process::Command;
+
+const WORKSPACE: &str = "../..";
+
+fn main() {
+    println!("cargo::rerun-if-env-changed=REGISTRAR_COMMIT");
+    let is_wanted =
+        env::var_os("REGISTRAR_COMMIT").is_none() && env::var("PROFILE").is_ok_and(|name| name == "release");
+    // A source archive may lie inside the checkout of another project.
+    if !is_wanted || !Path::new(WORKSPACE).join(".git").exists() {
+        return;
+    }
+    let Some(commit) = rev_parse(&["HEAD"]) else { return };
+    println!("cargo::rustc-env=REGISTRAR_COMMIT={commit}");
+    let branch = rev_parse(&["--symbolic-full-name", "HEAD"]).unwrap_or_else(|| "HEAD".to_owned());
+    for name in ["HEAD", "logs/HEAD", &branch] {
+        let file = rev_parse(&["--git-path", name]).map(|file| Path::new(WORKSPACE).join(file));
+        if let Some(file) = file.filter(|file| file.exists()) {
+            println!("cargo::rerun-if-changed={}", file.display());
+        }
+    }
+}
+
+/// `None` without git.
+fn rev_parse(arguments: &[&str]) -> Option<String> {
+    let output = Command::new("git").current_dir(WORKSPACE).arg("rev-parse").args(arguments).output().ok()?;
+    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
+}
