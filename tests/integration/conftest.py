@@ -1,0 +1,69 @@
+"""Fixtures for tests of the whole program, which REGISTRAR_BIN names. Tests marked `long` run only with REGISTRAR_LONG=1."""
+import contextlib
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from serve.paths import ROOT  # noqa: E402
+from serve.process import Serve, binary, clean_env  # noqa: E402
+
+MADE_UP_AWS = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": "us-east-1", "AWS_EC2_METADATA_DISABLED": "true"}
+
+
+def pytest_configure(config):
+    config.addinivalue_line("markers", "long: repeats or enlarges a check; runs in `tests/run --long`")
+
+
+def pytest_collection_modifyitems(config, items):
+    if os.environ.get("REGISTRAR_LONG") != "1":
+        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("long")])
+        items[:] = [item for item in items if not item.get_closest_marker("long")]
+
+
+@pytest.fixture
+def serve():
+    """Starts `registrar serve` on a free port, in memory unless the flags name data. It ends with the test."""
+    with contextlib.ExitStack() as running:
+
+        def start(*flags, env=None, **more):
+            flags = [str(flag) for flag in flags]
+            place = [] if {"--data", "--table", "--in-memory"} & set(flags) else ["--in-memory"]
+            return running.enter_context(Serve("--listen", "127.0.0.1:0", *place, *flags, env=MADE_UP_AWS | (env or {}), **more))
+
+        yield start
+
+
+@pytest.fixture
+def registrar(tmp_path):
+    """Runs a command in the test's own folder, which is also its home, and returns the finished process."""
+
+    def run(*words, env=None, input=""):
+        environment = clean_env(MADE_UP_AWS | {"HOME": str(tmp_path)} | (env or {}))
+        command = [os.path.abspath(binary()), *map(str, words)]
+        return subprocess.run(command, cwd=tmp_path, env=environment, input=input, capture_output=True, text=True, timeout=300)
+
+    return run
+
+
+@pytest.fixture(scope="session")
+def shared():
+    """The folder of reference data. A test that needs it is left out, and says so, if it is absent."""
+    folder = Path(os.environ.get("REGISTRAR_SHARED") or ROOT.parent / "shared")
+    if not (folder / "real").is_dir():
+        pytest.skip(f"left out: there is no {folder}")
+    return folder
+
+
+@pytest.fixture(scope="session")
+def dynamodb():
+    """The URL of moto's DynamoDB on loopback. Give each test a table of its own."""
+    command = [sys.executable, ROOT / "tests/conformance/moto/server.py"]
+    with subprocess.Popen(command, env=clean_env(MADE_UP_AWS), stdout=subprocess.PIPE, text=True) as server:
+        try:
+            yield f"http://127.0.0.1:{int(server.stdout.readline())}"
+        finally:
+            server.kill()

@@ -1,0 +1,98 @@
+"""What a release has stored opens whole, and is answered as that release answered it (`tests/released`)."""
+import json
+
+import pytest
+
+from released import archive, contents
+from released.archive import Registry, shortened
+
+RELEASES = sorted(path.name.removesuffix(".tar.xz") for path in archive.FOLDER.glob("*.tar.xz"))
+# The last use of a key and the time of the counts change by reading. An import gives new times, and new guids to associations.
+VARIES = {"lastUsed", "asOf"}
+VARIES_AFTER_IMPORT = VARIES | {"ts", "since", "createTs", "updateTs"}
+
+
+def differences(old, new, varies, place=""):
+    """The places where `new` lacks something of `old`. It may have further members."""
+    if isinstance(old, dict) and isinstance(new, dict):
+        for name in old.keys() - varies:
+            yield from differences(old[name], new.get(name, "<absent>"), varies, f"{place}/{name}")
+    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        for at, pair in enumerate(zip(old, new, strict=True)):
+            yield from differences(*pair, varies, f"{place}/{at}")
+    elif (type(old), old) != (type(new), new):
+        yield f"{place}: {old!r:.200} has become {new!r:.200}"
+
+
+def assert_answers_as_recorded(url, record, varies=VARIES):
+    registry, wrong = Registry(url, record["key"]), []
+    for exchange in record["exchanges"]:
+        method, path, _ = exchange["request"]
+        now = shortened(registry.ask(exchange["request"]))
+        own = {"guid"} if varies is VARIES_AFTER_IMPORT and path.startswith("/associations") else set()
+        wrong += differences(exchange["response"], now, varies | own, f"{method} {path} ")
+    assert len(record["exchanges"]) > 150
+    assert wrong == []
+    return registry
+
+
+def assert_goes_on(registry):
+    """Old contents keep their ids, new ones get unused ids, and search and counts know the old data."""
+    assert registry.must(contents.register("new", contents.avro("Address", ("city", "string"))))["id"] == registry.must(
+        ("GET", "/subjects/address/versions/1", None))["id"]
+    assert registry.must(contents.register("newer", contents.avro("Newer")))["id"] > 1000
+    found = {version["subject"] for version in registry.must(("GET", "/search?q=email", None))}
+    assert found == {"orders-value", "payments-value", "users-value", "tagged"}
+
+
+@pytest.fixture
+def open_data(serve, tmp_path):
+    key_file = tmp_path / "keys"
+    key_file.write_text(contents.METADATA_KEY)
+    key_file.chmod(0o600)
+    return lambda *place: serve("--key-file", key_file, *place, env=contents.SETTINGS)
+
+
+def unpacked(release, name, tmp_path):
+    folder = archive.unpack(release, tmp_path / release)
+    return folder, json.loads((folder / f"{name}.json").read_text())
+
+
+def test_each_release_has_its_archive():
+    assert {"7d27e7c", "f71c3dc"} <= set(RELEASES)
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_folder(release, open_data, registrar, tmp_path):
+    folder, record = unpacked(release, "folder", tmp_path)
+    server = open_data("--data", folder / "folder")
+    assert_goes_on(assert_answers_as_recorded(server.url, record))
+    assert server.stop() == 0
+    verified = registrar("verify", "--data", folder / "folder", env={"REGISTRAR_KEY_FILE": str(tmp_path / "keys")})
+    assert verified.returncode == 0, verified
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_table(release, open_data, registrar, dynamodb, tmp_path):
+    folder, record = unpacked(release, "table", tmp_path)
+    place = ("--table", f"released-{release}", "--endpoint", dynamodb)
+    archive.load_table(dynamodb, place[1], (folder / "table.jsonl").read_text())
+    upgraded = registrar("upgrade", *place, env={"REGISTRAR_KEY_FILE": str(tmp_path / "keys")})
+    assert upgraded.returncode == 0, upgraded
+    assert_goes_on(assert_answers_as_recorded(open_data(*place).url, record))
+
+
+@pytest.mark.parametrize("release", [release for release in RELEASES if release != "7d27e7c"])
+def test_bundle(release, open_data, registrar, tmp_path):
+    folder, record = unpacked(release, "bundle", tmp_path)
+    url = open_data().url
+    imported = registrar("import", "--from-bundle", folder / "bundle.jsonl", "--url", url)
+    assert imported.returncode == 0, imported
+    assert_answers_as_recorded(url, record, VARIES_AFTER_IMPORT)
+
+
+def test_added_members_pass_and_nothing_else():
+    old = {"a": [1, {"b": 2}], "ts": 1}
+    assert list(differences(old, {"a": [1, {"b": 2, "c": 3}], "d": 4}, {"ts"})) == []
+    for changed in ([1, {}], [1, {"b": 3}], [1], [1, {"b": 2}, 3], [True, {"b": 2}], None):
+        assert list(differences(old, {"a": changed}, {"ts"}))
