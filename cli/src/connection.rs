@@ -124,10 +124,15 @@ impl Acceptor {
             Ok(received) => received,
             Err(refused) => return Ok(delayed(refused.map(Full::new)).await),
         };
-        let has_body = received.has_body();
-        let restarted = self.service.again(&received).map(|received| answered(self.service.clone(), received));
-        let response = self.long_work.run(answered(self.service, received), restarted, has_body).await;
-        Ok(delayed(response.ok_or("the process ends")?).await)
+        let work = |received: Received| {
+            let has_body = received.has_body();
+            let restarted = self.service.again(&received).map(|received| answered(self.service.clone(), received));
+            self.long_work.run(answered(self.service.clone(), received), restarted, has_body)
+        };
+        match self.service.within_time_limit(received, work).await {
+            Ok(response) => Ok(delayed(response.ok_or("the process ends")?).await),
+            Err(overdue) => Ok(overdue.map(Full::new)),
+        }
     }
 }
 

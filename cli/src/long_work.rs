@@ -18,31 +18,37 @@ use hyper::Response;
 use hyper::body::Bytes;
 use registrar_http::Transport;
 use registrar_registry::Scheduler;
-use std::cell::Cell;
+use std::cell::RefCell;
 use std::future::poll_fn;
 use std::io;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::task::Poll;
+use std::task::{Poll, Waker};
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::Semaphore;
 use tokio::task::JoinHandle;
 
-/// The kind of a thread, or that its request asks to move.
+/// The kind of a thread.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum ThreadMark {
+enum ThreadKind {
     /// For requests that do not compute for long.
     Light,
-    /// The request asks to move.
-    Leaving,
     /// For requests that compute for long.
     Heavy,
 }
 
+/// What the parts of a request ask for during one poll.
+struct Polled {
+    here: ThreadKind,
+    /// The parts that ask to move. A combinator such as `buffered` polls a part again only after its waker was called.
+    movers: Vec<Waker>,
+    /// The bytes that these parts hold.
+    held: usize,
+}
+
 thread_local! {
-    static MARK: Cell<ThreadMark> = const { Cell::new(ThreadMark::Light) };
-    /// The bytes that the request holds which asks to move.
-    static HELD: Cell<usize> = const { Cell::new(0) };
+    /// `None` unless [`stay`] is polling a request on this thread.
+    static POLLED: RefCell<Option<Polled>> = const { RefCell::new(None) };
 }
 
 /// The scheduler of `serve`. It knows a request by the thread that polls it.
@@ -51,24 +57,26 @@ pub(crate) struct ThreadScheduler;
 
 impl Scheduler for ThreadScheduler {
     fn admit(&self, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
-        on(ThreadMark::Heavy, held)
+        on(ThreadKind::Heavy, held)
     }
 
     fn leave(&self) -> Pin<Box<dyn Future<Output = ()> + Send>> {
-        on(ThreadMark::Light, 0)
+        on(ThreadKind::Light, 0)
     }
 }
 
-/// Completes on a thread with the wanted mark. On another thread it sets the mark `Leaving`: [`stay`] reads the mark and polls
-/// the request again on the other kind of thread, so no waker is needed.
-fn on(wanted: ThreadMark, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
-    Box::pin(poll_fn(move |_| {
-        if MARK.get() == wanted {
-            return Poll::Ready(());
-        }
-        MARK.set(ThreadMark::Leaving);
-        HELD.set(HELD.get().saturating_add(held));
-        Poll::Pending
+/// Completes on the wanted kind of thread. On the other kind it leaves its waker for [`stay`], which moves the request.
+/// Outside of a request it completes at once, since nothing would move it.
+fn on(wanted: ThreadKind, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
+    Box::pin(poll_fn(move |context| {
+        POLLED.with_borrow_mut(|polled| match polled {
+            Some(polled) if polled.here != wanted => {
+                polled.movers.push(context.waker().clone());
+                polled.held = polled.held.saturating_add(held);
+                Poll::Pending
+            }
+            _ => Poll::Ready(()),
+        })
     }))
 }
 
@@ -99,7 +107,6 @@ impl LongWork {
             .worker_threads(threads)
             .max_blocking_threads(threads)
             .thread_name("heavy")
-            .on_thread_start(|| MARK.set(ThreadMark::Heavy))
             .enable_all()
             .build()?;
         let running = limits.max_running.min(Semaphore::MAX_PERMITS);
@@ -123,7 +130,7 @@ impl LongWork {
         loop {
             let running = if has_body { self.running.acquire().await.ok() } else { None };
             let held;
-            (work, held) = match stay(work, ThreadMark::Light).await {
+            (work, held) = match stay(work, ThreadKind::Light).await {
                 StayEnd::Answered(answer) => return Some(answer),
                 StayEnd::Left(work, held) => (work, held),
             };
@@ -141,7 +148,7 @@ impl LongWork {
                 Arc::clone(&self.places).acquire_owned().await.ok()?
             };
             let task = self.heavy.as_ref()?.spawn(async move {
-                let stayed = stay(work, ThreadMark::Heavy).await;
+                let stayed = stay(work, ThreadKind::Heavy).await;
                 drop(place);
                 stayed
             });
@@ -161,20 +168,23 @@ enum StayEnd {
 }
 
 /// Polls a request on this kind of thread until it is answered or asks to move.
-async fn stay(mut work: Work, here: ThreadMark) -> StayEnd {
-    let answer = poll_fn(|context| {
-        HELD.set(0);
-        let polled = work.as_mut().poll(context);
-        let leaves = MARK.replace(here) == ThreadMark::Leaving;
-        match polled {
-            Poll::Ready(answer) => Poll::Ready(Some(answer)),
-            Poll::Pending if leaves => Poll::Ready(None),
-            Poll::Pending => Poll::Pending,
+async fn stay(mut work: Work, here: ThreadKind) -> StayEnd {
+    let end = poll_fn(|context| {
+        POLLED.set(Some(Polled { here, movers: Vec::new(), held: 0 }));
+        let answer = work.as_mut().poll(context);
+        match (answer, POLLED.take()) {
+            (Poll::Ready(answer), _) => Poll::Ready(Ok(answer)),
+            (Poll::Pending, Some(Polled { movers, held, .. })) if !movers.is_empty() => {
+                // Nothing polls the request until it has moved, and then these parts are due.
+                movers.into_iter().for_each(Waker::wake);
+                Poll::Ready(Err(held))
+            }
+            (Poll::Pending, _) => Poll::Pending,
         }
     });
-    match answer.await {
-        Some(answer) => StayEnd::Answered(answer),
-        None => StayEnd::Left(work, HELD.get()),
+    match end.await {
+        Ok(answer) => StayEnd::Answered(answer),
+        Err(held) => StayEnd::Left(work, held),
     }
 }
 
@@ -205,111 +215,4 @@ impl<T> Drop for Running<T> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use tokio::sync::oneshot;
-
-    fn thread_name() -> String {
-        std::thread::current().name().unwrap_or_default().to_owned()
-    }
-
-    #[tokio::test]
-    async fn a_request_moves_when_it_asks_to() {
-        let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
-        let (before, at_first) = oneshot::channel();
-        let (after, at_last) = oneshot::channel();
-        let work = async move {
-            before.send(thread_name()).unwrap();
-            futures(&ThreadScheduler).await;
-            // Already on a heavy thread: ready at once.
-            ThreadScheduler.admit(1).await;
-            after.send(thread_name()).unwrap();
-            std::future::pending().await
-        };
-        let run = threads.run(Box::pin(work), None, true);
-        tokio::select! {
-            _ = run => panic!("it does not end"),
-            name = at_last => assert_eq!(name.unwrap(), "heavy"),
-        }
-        assert_ne!(at_first.await.unwrap(), "heavy");
-        // The future is dropped here, and its place is free again.
-        let place = Arc::clone(&threads.places).acquire_owned().await;
-        assert!(place.is_ok());
-        assert_eq!(threads.running.available_permits(), Transport::default().max_running);
-    }
-
-    /// Two calls at the same time, as reads side by side make them.
-    async fn futures(threads: &ThreadScheduler) {
-        tokio::join!(threads.admit(1), threads.admit(1));
-    }
-
-    #[tokio::test]
-    async fn a_request_that_waits_for_another_leaves_its_place() {
-        let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
-        let (done, first_done) = oneshot::channel();
-        let (parsed, second_parsed) = oneshot::channel();
-        // The second request has the only place, and waits for the first request, which needs that place.
-        let first: Work = Box::pin(async move {
-            second_parsed.await.unwrap();
-            ThreadScheduler.admit(1).await;
-            done.send(thread_name()).unwrap();
-            Response::default()
-        });
-        let second: Work = Box::pin(async move {
-            ThreadScheduler.admit(1).await;
-            parsed.send(()).unwrap();
-            ThreadScheduler.leave().await;
-            assert_eq!(first_done.await.unwrap(), "heavy");
-            assert_ne!(thread_name(), "heavy");
-            ThreadScheduler.admit(1).await;
-            assert_eq!(thread_name(), "heavy");
-            Response::default()
-        });
-        let (first, second) = tokio::join!(threads.run(first, None, true), threads.run(second, None, true));
-        assert!(first.is_some() && second.is_some());
-    }
-
-    #[tokio::test]
-    async fn a_restarted_request_holds_nothing_while_it_waits() {
-        let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
-        let place = Arc::clone(&threads.places).acquire_owned().await.unwrap();
-        let held = Arc::new(());
-        let (holder, seen) = (Arc::clone(&held), Arc::clone(&held));
-        let first: Work = Box::pin(async move {
-            ThreadScheduler.admit(1).await;
-            drop(holder);
-            panic!("it is restarted");
-        });
-        let restarted: Work = Box::pin(async move {
-            assert_eq!(thread_name(), "heavy");
-            Response::default()
-        });
-        let run = threads.run(first, Some(restarted), false);
-        let watch = async move {
-            while Arc::strong_count(&seen) > 2 {
-                tokio::task::yield_now().await;
-            }
-            drop(place);
-        };
-        let (answer, ()) = tokio::join!(run, watch);
-        assert!(answer.is_some() && Arc::strong_count(&held) == 1);
-    }
-
-    #[tokio::test]
-    async fn a_read_is_restarted_only_if_it_waits_without_room() {
-        let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 100).unwrap();
-        let is_restarted = async |held| {
-            let first: Work = Box::pin(async move {
-                ThreadScheduler.admit(held).await;
-                Response::default()
-            });
-            let again: Work = Box::pin(async { Response::builder().status(205).body(Full::default()).unwrap() });
-            threads.run(first, Some(again), false).await.unwrap().status() == 205
-        };
-        assert!(!is_restarted(usize::MAX).await, "a place is free");
-        let place = Arc::clone(&threads.places).acquire_owned().await.unwrap();
-        let queued = tokio::join!(is_restarted(60), is_restarted(41), is_restarted(40), async { drop(place) });
-        assert_eq!(queued, (false, true, false, ()));
-        assert_eq!(threads.read_bytes.available_permits(), 100);
-    }
-}
+mod tests;

@@ -9,7 +9,7 @@
 mod entry_points;
 
 use entry_points::{LAMBDA, is_chosen, serve};
-use registrar_conformance::entry::{ClosedService, EntryPoint, Service};
+use registrar_conformance::entry::{AllWorkLong, ClosedService, EntryPoint, Service};
 use registrar_conformance::errors::Texts;
 use registrar_conformance::{Answers, Record, Result, Suite, documented, exit_code, print, refusals};
 use std::path::PathBuf;
@@ -42,8 +42,8 @@ fn run() -> Result<()> {
         }
     }
     let serve = serve();
-    let others =
-        LAMBDA.iter().map(|lambda| lambda as &dyn EntryPoint).chain([&serve as &dyn EntryPoint, &ClosedService]);
+    let servers: [&dyn EntryPoint; 3] = [&serve, &AllWorkLong(&serve), &ClosedService];
+    let others = LAMBDA.iter().map(|lambda| lambda as &dyn EntryPoint).chain(servers);
     for entry in others.filter(|entry| is_chosen(*entry)) {
         let mut outcome = suite.run(entry, &answers);
         print(&outcome.report());

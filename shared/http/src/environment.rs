@@ -2,6 +2,7 @@
 
 mod access;
 mod drafts;
+mod long_work;
 mod pages;
 
 pub use pages::is_loopback;
@@ -65,7 +66,10 @@ const COUNT: &str = "a whole number above 0";
 
 /// The variables a server reads.
 pub static VARIABLES: LazyLock<Vec<&Variable>> = LazyLock::new(|| {
-    access::VARIABLES.iter().chain(drafts::VARIABLES).chain(pages::VARIABLES).chain(GENERAL).collect()
+    [access::VARIABLES, drafts::VARIABLES, pages::VARIABLES, GENERAL, long_work::VARIABLES]
+        .into_iter()
+        .flatten()
+        .collect()
 });
 
 /// rest-api.md appendix C, and limits of our own.
@@ -228,13 +232,6 @@ static GENERAL: &[Variable] = &[
         values: COUNT,
         meaning: "maximum length of a request body in bytes; default 10485760 [size.limit.filter.max.request.body.size]",
         set: |settings, value| set(&mut settings.http.max_body_bytes, count(value)),
-    },
-    Variable {
-        name: "REGISTRAR_REQUEST_SECONDS",
-        values: COUNT,
-        meaning: "seconds that a request may wait for the table, and again after each of its commits; default 15; only \
-                  serve",
-        set: |settings, value| set(&mut settings.http.request_seconds, steps(value)),
     },
     Variable {
         name: "REGISTRAR_BODY_SECONDS",

@@ -209,6 +209,12 @@ pub(crate) fn refusal(failure: Failure, route: Option<&Route>, legacy_conflict_c
             );
             Refusal::new(Code::BodyTimeout, message)
         }
+        Failure::Overdue(seconds) => Refusal::new(
+            Code::Unavailable,
+            format!(
+                "The request was given up after {seconds} s (REGISTRAR_WORK_SECONDS); a change may have taken effect"
+            ),
+        ),
         Failure::Internal(detail) => Refusal::internal(&detail),
     }
 }

@@ -39,6 +39,9 @@ pub struct HttpOptions {
     /// How many seconds a request may wait for the table, and as many again after each of its commits; longer is 50002 or
     /// 50001. A function takes the time that Lambda leaves it instead.
     pub request_seconds: u64,
+    /// How many seconds a request of `serve` may take beyond `request_seconds`, to compute and to wait for a thread. Both together
+    /// are its limit by the wall clock, which begins again with each commit; longer is 503.
+    pub work_seconds: u64,
     /// How many seconds a body may take to arrive; longer is 408. Only `serve` reads bodies in pieces.
     pub body_seconds: u64,
     /// Most bytes of bodies and answers that a server holds at a time, all requests together; more are 429.
@@ -93,6 +96,7 @@ impl Default for HttpOptions {
             max_nesting: registrar_formats::MAX_NESTING,
             max_values: 120_000,
             request_seconds: 15,
+            work_seconds: 45,
             body_seconds: 30,
             max_bytes_in_flight: 32_000_000,
             transport: Transport::default(),

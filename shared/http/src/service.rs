@@ -1,6 +1,7 @@
 //! One request from raw bytes to raw bytes: everything around the handler.
 
 mod for_pages;
+mod time_limit;
 
 use crate::answer_limit::AnswerRoom;
 use crate::call::{Answered, Call, Shared};
@@ -141,17 +142,20 @@ impl HttpService {
         let mut hold = in_flight.hold();
         let request = Request::from_parts(parts.clone(), body);
         match body::read(request, refusal, options, &mut hold, deadline, linger).await {
-            Ok(body) => Ok(Received { request: Request::from_parts(parts, body), hold, deadline: self.deadline() }),
+            Ok(body) => Ok(Received { parts: Arc::new(parts), body, hold, deadline: self.deadline() }),
             Err(failure) => Err(self.watch(&parts.method, &parts.headers).end(self.turn_away(&parts, failure))),
         }
     }
 
     async fn knock(&self, gate: &Gate, parts: &Parts) -> Result<(), Failure> {
         let deadline = self.deadline();
-        match self.visit(parts, &deadline) {
-            Some(visit) => visit.knock(gate).await,
-            None => gate.knock(parts, &self.shared.registry.store().for_request(&deadline)).await,
-        }
+        let knock = async {
+            match self.visit(parts, &deadline) {
+                Some(visit) => visit.knock(gate).await,
+                None => gate.knock(parts, &self.shared.registry.store().for_request(&deadline)).await,
+            }
+        };
+        self.unless_overdue(&deadline, knock).await?
     }
 
     /// The answer to a request that is not read, or whose answer is not sent.
@@ -165,18 +169,16 @@ impl HttpService {
     /// Copies a request that only reads, with the same deadline, so that it can be restarted at any time; `None` for a request
     /// that writes.
     pub fn again(&self, received: &Received) -> Option<Received> {
-        let request = &received.request;
-        let reads = matches!(*request.method(), Method::GET | Method::HEAD) && !received.has_body();
+        let reads = matches!(received.parts.method, Method::GET | Method::HEAD) && !received.has_body();
         let (hold, deadline) = (self.shared.in_flight.hold(), received.deadline.clone());
-        reads.then(|| Received { request: request.clone(), hold, deadline })
+        reads.then(|| Received { parts: Arc::clone(&received.parts), body: Bytes::new(), hold, deadline })
     }
 
     /// Answers a received request. A long answer counts as held until its last byte is sent.
     pub async fn answer_received(&self, received: Received) -> Response<Bytes> {
-        let Received { request, hold, deadline } = received;
-        let (parts, body) = request.into_parts();
+        let Received { parts, body, hold, deadline } = received;
         let watch = self.watch(&parts.method, &parts.headers);
-        let answer = self.answer_by(Request::from_parts(parts.clone(), body), &deadline, &watch).await;
+        let answer = self.answer_by(Request::from_parts(Parts::clone(&parts), body), &deadline, &watch).await;
         drop(hold);
         if answer.body().len() <= LIGHT_BYTES {
             return watch.end(answer);
@@ -346,7 +348,8 @@ impl HttpService {
 /// A request with its whole body, which counts as held until it is answered.
 #[derive(Debug)]
 pub struct Received {
-    request: Request<Bytes>,
+    parts: Arc<Parts>,
+    body: Bytes,
     hold: Hold,
     deadline: Deadline,
 }
@@ -354,7 +357,7 @@ pub struct Received {
 impl Received {
     /// Whether the request has a body.
     pub fn has_body(&self) -> bool {
-        !self.request.body().is_empty()
+        !self.body.is_empty()
     }
 }
 

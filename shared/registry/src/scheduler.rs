@@ -9,13 +9,13 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::pin::Pin;
 
-/// Longest text that is parsed without asking the scheduler: some milliseconds of work.
+/// Longest text that takes only some milliseconds of work. It is the default of [`crate::Settings::long_work_bytes`].
 pub const LIGHT_BYTES: usize = 32 << 10;
 
-/// Most steps of a check that are taken without asking the scheduler: some milliseconds of work.
-pub(crate) const LIGHT_STEPS: u64 = 20_000;
+/// The steps of a check that take about as long as [`LIGHT_BYTES`] of text.
+const LIGHT_STEPS: u64 = 20_000;
 
-/// Decides on which threads of a server a request goes on.
+/// Decides on which threads of a server a request goes on. Its futures may be polled through any combinator.
 pub trait Scheduler: Send + Sync + fmt::Debug {
     /// Completes when the request may start long work. `held` is about how many bytes the request holds until then;
     /// `usize::MAX` if that is unknown.
@@ -29,16 +29,21 @@ impl Registry {
     /// Call this before work on a text of this many bytes. If the text is long, it waits until the request may start long
     /// work.
     pub async fn admit(&self, bytes: usize) {
-        if bytes > LIGHT_BYTES {
+        if bytes > self.settings.long_work_bytes {
             self.admit_holding(bytes).await;
         }
     }
 
     /// As [`Registry::admit`], for a content and `more` bytes of other texts. Metadata and rules may be most of what is held.
     pub(crate) async fn admit_content(&self, content: &SchemaContent, more: usize) {
-        if content.text.len() + more > LIGHT_BYTES {
+        if content.text.len() + more > self.settings.long_work_bytes {
             self.admit_holding(more + content_bytes(content)).await;
         }
+    }
+
+    /// Most steps of a check that are taken without asking the scheduler.
+    pub(crate) fn light_steps(&self) -> u64 {
+        LIGHT_STEPS.saturating_mul(self.settings.long_work_bytes as u64) / LIGHT_BYTES as u64
     }
 
     /// Waits until the request may start long work. A read calls this before it reads the table, since it may be restarted.

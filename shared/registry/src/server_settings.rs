@@ -65,6 +65,8 @@ pub struct Settings {
     pub max_values: usize,
     /// Most steps of a check of compatibility, all versions together.
     pub max_check_steps: u64,
+    /// Work on a text of more bytes than this asks the [`crate::Scheduler`] first.
+    pub long_work_bytes: usize,
     /// Most bytes of schemas that one answer lists.
     pub max_answer_bytes: usize,
     /// Most bytes of memory for items of an embedded table; 0 for no cache.
@@ -122,6 +124,7 @@ impl Default for Settings {
             max_nesting: registrar_formats::MAX_NESTING,
             max_values: 120_000,
             max_check_steps: registrar_formats::DEFAULT_STEPS,
+            long_work_bytes: crate::LIGHT_BYTES,
             max_answer_bytes: 10_000_000,
             item_cache_bytes: 64_000_000,
             schema_cache_bytes: 64_000_000,

@@ -1,6 +1,7 @@
 //! The time that a request may wait.
 
 use crate::{Runtime, Store};
+use aws_smithy_async::rt::sleep::AsyncSleep;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -39,6 +40,8 @@ struct RequestClock {
     waits: usize,
     /// The time until this moment is in one of the sums, or does not count.
     counted_until: SystemTime,
+    /// The time of the last commit that has not extended the limit of [`Store::overdue`] yet.
+    committed: Option<SystemTime>,
 }
 
 impl RequestClock {
@@ -54,7 +57,7 @@ impl Deadline {
     /// The deadline of a request. Its time begins with [`Store::for_request`].
     pub fn new(limit: TimeLimit) -> Self {
         let (waited, computed) = (Duration::ZERO, Duration::ZERO);
-        let clock = RequestClock { waited, computed, waits: 0, counted_until: UNIX_EPOCH };
+        let clock = RequestClock { waited, computed, waits: 0, counted_until: UNIX_EPOCH, committed: None };
         Self { limit, clock: Arc::new(Mutex::new(clock)) }
     }
 
@@ -77,7 +80,15 @@ impl Deadline {
 
     /// A commit took effect.
     pub(crate) fn renew(&self, now: SystemTime) {
-        self.counted(now, |clock| (clock.waited, clock.computed) = (Duration::ZERO, Duration::ZERO));
+        self.counted(now, |clock| {
+            (clock.waited, clock.computed, clock.committed) = (Duration::ZERO, Duration::ZERO, Some(now));
+        });
+    }
+
+    /// What is left of `limit` since the last commit; `None` if there was no commit since the last call.
+    fn extension(&self, limit: Duration, now: SystemTime) -> Option<Duration> {
+        let committed = self.with(|clock| clock.committed.take())?;
+        Some(limit.saturating_sub(now.duration_since(committed).unwrap_or_default()))
     }
 
     /// The request begins, or goes on after it was queued. The time until now does not count.
@@ -124,6 +135,15 @@ impl Store {
         self.deadline.left_for_attempt(self.runtime().now())
     }
 
+    /// Completes when the request of `deadline` has gone on for `limit` without a commit, whatever it does in that time.
+    pub async fn overdue(&self, deadline: &Deadline, limit: Duration) {
+        let mut wait = Some(limit);
+        while let Some(time) = wait {
+            self.runtime().sleep.sleep(time).await;
+            wait = deadline.extension(limit, self.runtime().now());
+        }
+    }
+
     /// The result of `work`, which waits for a thread. That time does not count.
     pub async fn untimed<T>(&self, work: impl Future<Output = T>) -> T {
         self.deadline.counted(self.runtime().now(), |_| {});
@@ -160,6 +180,19 @@ mod tests {
         assert_eq!(seconds_left(&deadline, 300), (11, 0));
         deadline.renew(second(300));
         assert_eq!(seconds_left(&deadline, 300), (15, 15));
+    }
+
+    #[test]
+    fn only_commits_extend_the_limit_of_the_wall_clock() {
+        let (deadline, limit) = (Deadline::new(TimeLimit::Within(Duration::ZERO)), Duration::from_mins(1));
+        deadline.resume(second(50));
+        assert_eq!(deadline.extension(limit, second(60)), None);
+        deadline.renew(second(20));
+        deadline.renew(second(45));
+        assert_eq!(deadline.extension(limit, second(60)), Some(Duration::from_secs(45)));
+        assert_eq!(deadline.extension(limit, second(105)), None);
+        deadline.renew(second(900));
+        assert_eq!(deadline.extension(limit, second(200)), Some(limit), "the clock was set back");
     }
 
     #[test]

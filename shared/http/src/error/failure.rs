@@ -52,6 +52,8 @@ pub(crate) enum Failure {
     TooManyRequests(usize),
     /// A body that did not arrive within so many seconds.
     BodyTimeout(u64),
+    /// The request was given up after this many seconds.
+    Overdue(u64),
     /// A bug; the message for the log.
     Internal(String),
 }

@@ -3,7 +3,6 @@
 use super::compare::{Conflict, Rules};
 use crate::protocol::EffectiveConfig;
 use crate::reading::{AT_A_TIME, no_content};
-use crate::scheduler::LIGHT_STEPS;
 use crate::schema::Candidate;
 use crate::{Registry, RegistryError};
 use registrar_formats::Budget;
@@ -112,7 +111,7 @@ impl Registry {
         };
         let old = (&old, row.version, content.text.as_str());
         let new = candidate.schema_to_compare()?;
-        let mut first = budget.at_most(LIGHT_STEPS);
+        let mut first = budget.at_most(self.light_steps());
         if let Ok(conflict) = rules.compare(&mut first, &new, old) {
             *budget = budget.after(first);
             if let Some(key) = comparison.filter(|_| conflict.messages.is_empty()) {

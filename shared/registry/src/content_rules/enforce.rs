@@ -4,7 +4,6 @@
 use crate::protocol::SubjectState;
 use crate::reading::AT_A_TIME;
 use crate::retry::Stop;
-use crate::scheduler::LIGHT_STEPS;
 use crate::schema::{Candidate, IncomingSchema};
 use crate::{ContentRuleError, Registry, RegistryError};
 use registrar_content_rules::{History, Trial, Violation, judge};
@@ -55,7 +54,7 @@ impl Registry {
         let (content, schema) = (&candidate.content, candidate.schema()?);
         let (trial, steps) =
             (Trial { subject: &state.subject, content, schema, history: &history }, self.settings.max_check_steps);
-        let light = judge(&rules, trial, steps.min(LIGHT_STEPS));
+        let light = judge(&rules, trial, steps.min(self.light_steps()));
         if !light.is_out_of_steps {
             return Ok(light.violations);
         }

@@ -12,7 +12,7 @@ pub use closed::ClosedService;
 pub use events::EventSource;
 pub use gateway::Gateway;
 pub use lambda::{HttpApi, Lambda, ReadFunction, is_read};
-pub use serve::{Serve, ServeTable};
+pub use serve::{AllWorkLong, Serve, ServeTable};
 pub use service::Service;
 
 use crate::Result;

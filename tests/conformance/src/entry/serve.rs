@@ -20,6 +20,10 @@ pub struct Serve {
     cases: AtomicUsize,
 }
 
+/// The same program, in which all work counts as long. So every request moves between threads wherever it can.
+#[derive(Debug)]
+pub struct AllWorkLong<'a>(pub &'a Serve);
+
 /// The program over another DynamoDB, a process and a region for each case.
 #[derive(Debug)]
 pub struct ServeTable {
@@ -56,6 +60,26 @@ impl EntryPoint for Serve {
     fn open(&self, environment: &Environment) -> Result<Box<dyn Session>> {
         let folder = self.work.join(self.cases.fetch_add(1, Ordering::Relaxed).to_string());
         Ok(Box::new(Running::start(&self.binary, environment, DataPlace::Folder(folder))?))
+    }
+
+    fn can_restart(&self) -> bool {
+        true
+    }
+}
+
+impl EntryPoint for AllWorkLong<'_> {
+    fn key(&self) -> &'static str {
+        "long_work"
+    }
+
+    fn name(&self) -> String {
+        "registrar serve, with 0 as the threshold for long work".to_owned()
+    }
+
+    fn open(&self, environment: &Environment) -> Result<Box<dyn Session>> {
+        let mut environment = environment.clone();
+        environment.insert("REGISTRAR_LONG_WORK_BYTES".to_owned(), "0".to_owned());
+        self.0.open(&environment)
     }
 
     fn can_restart(&self) -> bool {

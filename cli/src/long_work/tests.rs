@@ -1,0 +1,152 @@
+//! Requests move between the threads, whatever polls their parts.
+
+use super::*;
+use futures_util::future::{join, join_all};
+use futures_util::{StreamExt, stream};
+use std::time::Duration;
+use tokio::sync::oneshot;
+
+fn thread_name() -> String {
+    std::thread::current().name().unwrap_or_default().to_owned()
+}
+
+#[tokio::test]
+async fn a_request_moves_when_it_asks_to() {
+    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+    let (before, at_first) = oneshot::channel();
+    let (after, at_last) = oneshot::channel();
+    let work = async move {
+        before.send(thread_name()).unwrap();
+        futures(&ThreadScheduler).await;
+        // Already on a heavy thread: ready at once.
+        ThreadScheduler.admit(1).await;
+        after.send(thread_name()).unwrap();
+        std::future::pending().await
+    };
+    let run = threads.run(Box::pin(work), None, true);
+    tokio::select! {
+        _ = run => panic!("it does not end"),
+        name = at_last => assert_eq!(name.unwrap(), "heavy"),
+    }
+    assert_ne!(at_first.await.unwrap(), "heavy");
+    // The future is dropped here, and its place is free again.
+    let place = Arc::clone(&threads.places).acquire_owned().await;
+    assert!(place.is_ok());
+    assert_eq!(threads.running.available_permits(), Transport::default().max_running);
+}
+
+/// Two calls at the same time, as reads side by side make them.
+async fn futures(threads: &ThreadScheduler) {
+    tokio::join!(threads.admit(1), threads.admit(1));
+}
+
+#[tokio::test]
+async fn a_request_that_waits_for_another_leaves_its_place() {
+    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+    let (done, first_done) = oneshot::channel();
+    let (parsed, second_parsed) = oneshot::channel();
+    // The second request has the only place, and waits for the first request, which needs that place.
+    let first: Work = Box::pin(async move {
+        second_parsed.await.unwrap();
+        ThreadScheduler.admit(1).await;
+        done.send(thread_name()).unwrap();
+        Response::default()
+    });
+    let second: Work = Box::pin(async move {
+        ThreadScheduler.admit(1).await;
+        parsed.send(()).unwrap();
+        ThreadScheduler.leave().await;
+        assert_eq!(first_done.await.unwrap(), "heavy");
+        assert_ne!(thread_name(), "heavy");
+        ThreadScheduler.admit(1).await;
+        assert_eq!(thread_name(), "heavy");
+        Response::default()
+    });
+    let (first, second) = tokio::join!(threads.run(first, None, true), threads.run(second, None, true));
+    assert!(first.is_some() && second.is_some());
+}
+
+#[tokio::test]
+async fn a_restarted_request_holds_nothing_while_it_waits() {
+    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+    let place = Arc::clone(&threads.places).acquire_owned().await.unwrap();
+    let held = Arc::new(());
+    let (holder, seen) = (Arc::clone(&held), Arc::clone(&held));
+    let first: Work = Box::pin(async move {
+        ThreadScheduler.admit(1).await;
+        drop(holder);
+        panic!("it is restarted");
+    });
+    let restarted: Work = Box::pin(async move {
+        assert_eq!(thread_name(), "heavy");
+        Response::default()
+    });
+    let run = threads.run(first, Some(restarted), false);
+    let watch = async move {
+        while Arc::strong_count(&seen) > 2 {
+            tokio::task::yield_now().await;
+        }
+        drop(place);
+    };
+    let (answer, ()) = tokio::join!(run, watch);
+    assert!(answer.is_some() && Arc::strong_count(&held) == 1);
+}
+
+#[tokio::test]
+async fn a_read_is_restarted_only_if_it_waits_without_room() {
+    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 100).unwrap();
+    let is_restarted = async |held| {
+        let first: Work = Box::pin(async move {
+            ThreadScheduler.admit(held).await;
+            Response::default()
+        });
+        let again: Work = Box::pin(async { Response::builder().status(205).body(Full::default()).unwrap() });
+        threads.run(first, Some(again), false).await.unwrap().status() == 205
+    };
+    assert!(!is_restarted(usize::MAX).await, "a place is free");
+    let place = Arc::clone(&threads.places).acquire_owned().await.unwrap();
+    let queued = tokio::join!(is_restarted(60), is_restarted(41), is_restarted(40), async { drop(place) });
+    assert_eq!(queued, (false, true, false, ()));
+    assert_eq!(threads.read_bytes.available_permits(), 100);
+}
+
+/// Runs `work` as a request, and fails instead of hanging.
+async fn answered(work: impl Future<Output = ()> + Send + 'static) {
+    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+    let work = Box::pin(async {
+        work.await;
+        Response::default()
+    });
+    let answer = tokio::time::timeout(Duration::from_mins(1), threads.run(work, None, true)).await;
+    assert!(answer.expect("the request hangs").is_some());
+}
+
+async fn there_and_back(_: usize) {
+    ThreadScheduler.admit(1).await;
+    assert_eq!(thread_name(), "heavy");
+    ThreadScheduler.leave().await;
+    assert_ne!(thread_name(), "heavy");
+}
+
+#[tokio::test]
+async fn parts_move_under_combinators_that_poll_only_what_was_woken() {
+    let parts = || (0..100).map(there_and_back);
+    answered(stream::iter(parts()).buffered(8).collect()).await;
+    answered(stream::iter(parts()).buffer_unordered(50).collect()).await;
+    answered(async move { assert_eq!(join_all(parts()).await.len(), 100) }).await;
+}
+
+#[tokio::test]
+async fn parts_that_want_different_threads_all_end() {
+    answered(async {
+        join(ThreadScheduler.admit(1), ThreadScheduler.leave()).await;
+        join(ThreadScheduler.leave(), there_and_back(0)).await;
+    })
+    .await;
+}
+
+#[test]
+fn work_outside_of_a_request_goes_on_where_it_is() {
+    use futures_util::FutureExt;
+    assert_eq!(ThreadScheduler.admit(usize::MAX).now_or_never(), Some(()));
+}
