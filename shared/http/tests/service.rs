@@ -2,18 +2,15 @@
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test that cannot go on")]
 
-use aws_credential_types::Credentials;
-use aws_credential_types::provider::SharedCredentialsProvider;
-use aws_smithy_runtime_api::client::http::http_client_fn;
 use bytes::Bytes;
 use http::{Method, Request, Response};
 use http_body_util::BodyExt;
-use registrar_dynamodb::{Connection, DynamoDb};
 use registrar_formats::ProtobufRules;
 use registrar_harness::{TestTable, instant_runtime};
 use registrar_http::{Access, HttpOptions, HttpService, service};
 use registrar_registry::{Registry, Settings};
 use registrar_store::Store;
+use registrar_store::table::{Call, Observed, Observer, Operation};
 use serde_json::{Value, json};
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -196,18 +193,20 @@ async fn the_old_number_of_a_conflict_is_a_setting() {
     }
 }
 
-/// A registry on a database client that panics: as if the code below had a bug.
+#[derive(Debug)]
+struct Panicking;
+
+impl Observer for Panicking {
+    fn around<'a, T: Send + 'a>(&'a self, _: Operation, _: Call<'a, T>) -> Call<'a, T> {
+        Box::pin(async { panic!("a bug") })
+    }
+}
+
+/// A registry on a table that panics: as if the code below had a bug.
 #[tokio::test]
 async fn a_panic_is_500_and_the_next_request_is_served() {
-    let client = http_client_fn(|_, _| panic!("a bug"));
-    let credentials = Credentials::new("test", "test", None, None, "test");
-    let connection = Connection {
-        table: "t".into(),
-        http_client: Some(client),
-        credentials: Some(SharedCredentialsProvider::new(credentials)),
-        ..Connection::default()
-    };
-    let store = Store::new(Arc::new(DynamoDb::connect(connection, &instant_runtime(1))), instant_runtime(1));
+    let table = TestTable::Embedded.not_made(instant_runtime(1)).table();
+    let store = Store::new(Arc::new(Observed { table, observer: Panicking }), instant_runtime(1));
     let service = service(Registry::new(store, Settings::default()), HttpOptions::default());
     for _ in 0..2 {
         let response = send(&service, Method::GET, "/subjects/s/versions", &[("x-request-id", "1")], "").await;

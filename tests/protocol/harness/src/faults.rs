@@ -9,12 +9,12 @@ use registrar_store::table::{
 use strum::VariantArray;
 use tokio::sync::oneshot;
 
-mod connector;
-mod parts;
-
-pub(crate) use connector::failing;
-
 use crate::TestTable;
+
+tokio::task_local! {
+    /// The fault of the call that is being made. The connector below the SDK takes it.
+    pub(crate) static FAULT: std::cell::Cell<Option<Fault>>;
+}
 
 /// One way for a call to fail. Those that [`Fault::can_happen_to`] every table are injected at its interface.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
@@ -246,10 +246,10 @@ async fn with<T>(effect: Option<Effect>, call: Call<'_, T>) -> Result<T, table::
         Some(Effect::Fail(fault)) => {
             let made = async {
                 let answer = call.await;
-                assert_eq!(connector::FAULT.with(std::cell::Cell::get), None, "this table has no such fault");
+                assert_eq!(FAULT.with(std::cell::Cell::get), None, "this table has no such fault");
                 answer
             };
-            connector::FAULT.scope(Some(fault).into(), made).await
+            FAULT.scope(Some(fault).into(), made).await
         }
         Some(Effect::Stop { point: Point::Before, reached, released }) => {
             wait(reached, released).await;

@@ -48,6 +48,7 @@ impl InMemory {
     pub const fn kind(&self) -> TestTable {
         match self.database {
             Database::Embedded(..) => TestTable::Embedded,
+            #[cfg(feature = "dynamodb")]
             Database::DynamoDb(_) => TestTable::DynamoDb,
         }
     }

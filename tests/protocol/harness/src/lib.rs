@@ -3,6 +3,9 @@
 //! [`Meter`] counts the cost of an operation, [`Faults`] makes calls fail on purpose. Both stand at the interface of the
 //! table, for both kinds. What only the SDK has (capacity, lost and partial answers) they hand down to its connector.
 //! [`instant_runtime`] is a clock without waiting.
+//!
+//! The feature `dynamodb` adds that kind of table. Without it the AWS SDK, which takes minutes, is not compiled, and tests run over
+//! the embedded table alone. A test of the whole workspace has the feature, and so has `tests/run`.
 
 #![expect(
     clippy::unwrap_used,
@@ -12,22 +15,23 @@
 
 mod audit;
 mod database;
+#[cfg(feature = "dynamodb")]
+mod dynamodb;
 mod faults;
 mod in_memory;
 mod keys;
 mod meter;
-mod request;
 mod runtime;
 pub mod schemas;
-mod stand_in;
 mod table;
 
 pub use audit::{Audit, comes_of_imports};
 pub use database::Items;
+#[cfg(feature = "dynamodb")]
+pub use dynamodb::stand_in;
 pub use faults::{Fault, Faults, Point, Stop};
 pub use in_memory::InMemory;
 pub use keys::TestKey;
 pub use meter::{Meter, Usage};
 pub use runtime::instant_runtime;
-pub use stand_in::stand_in;
 pub use table::TestTable;

@@ -18,7 +18,11 @@ pub enum TestTable {
 
 impl TestTable {
     /// Every kind.
+    #[cfg(feature = "dynamodb")]
     pub const ALL: [Self; 2] = [Self::Embedded, Self::DynamoDb];
+    /// Every kind that is compiled.
+    #[cfg(not(feature = "dynamodb"))]
+    pub const ALL: [Self; 1] = [Self::Embedded];
 
     /// A registry with the default settings over an empty table of this kind.
     pub async fn registry(self, runtime: Runtime) -> InMemory {
@@ -52,6 +56,39 @@ macro_rules! over_every_table {
 /// The same for one kind of table, in a module of the given name.
 #[macro_export]
 macro_rules! over_table {
+    ($module:ident, DynamoDb: $($tests:tt)*) => {
+        $crate::dynamodb_tests!($module: $($tests)*);
+    };
+    ($($tests:tt)*) => {
+        $crate::table_tests!($($tests)*);
+    };
+}
+
+#[cfg(feature = "dynamodb")]
+#[doc(hidden)]
+#[macro_export]
+macro_rules! dynamodb_tests {
+    ($module:ident: $($tests:tt)*) => {
+        $crate::table_tests!($module, DynamoDb: $($tests)*);
+    };
+}
+
+/// Makes no test, and only keeps the functions from being dead code.
+#[cfg(not(feature = "dynamodb"))]
+#[doc(hidden)]
+#[macro_export]
+macro_rules! dynamodb_tests {
+    ($module:ident: $($name:ident),* $(; parallel $($parallel:ident),+)?) => {
+        const _: () = {
+            $(let _ = $name;)*
+            $($(let _ = $parallel;)+)?
+        };
+    };
+}
+
+#[doc(hidden)]
+#[macro_export]
+macro_rules! table_tests {
     ($module:ident, $kind:ident: $($name:ident),* $(; parallel $($parallel:ident),+)?) => {
         mod $module {
             use $crate::TestTable::$kind as TABLE;

@@ -7,13 +7,8 @@ use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
 use aws_smithy_runtime_api::client::result::ConnectorError;
 use serde_json::{Value, json};
 
-use super::{Fault, parts};
-use crate::request;
-
-tokio::task_local! {
-    /// The fault of the call that is being made. The connector takes it.
-    pub(super) static FAULT: std::cell::Cell<Option<Fault>>;
-}
+use super::{parts, request};
+use crate::faults::{FAULT, Fault};
 
 /// Lets a call fail if the script has a fault for it.
 pub(crate) fn failing(inner: SharedHttpClient) -> SharedHttpClient {

@@ -6,7 +6,7 @@ use aws_smithy_types::body::SdkBody;
 use serde_json::{Value, json};
 
 use super::connector::respond;
-use crate::request;
+use super::request;
 
 /// A sort key that stands for the beginning of a range, which has no key.
 const BEGIN: &str = "\u{1}begin";

@@ -15,7 +15,7 @@ use aws_smithy_runtime_api::client::http::{
 use aws_smithy_runtime_api::client::orchestrator::HttpRequest;
 use dynoxide::Database;
 
-use crate::request;
+use super::request;
 use tokens::Tokens;
 
 /// The HTTP client of a new database without tables.
