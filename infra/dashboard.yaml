@@ -8,12 +8,16 @@ Parameters:
   StageName:
     Type: String
     Default: prod
+    Description: The parameter StageName of template.yaml.
   ReadFunctionName:
     Type: String
+    Description: The output ReadFunctionName of template.yaml.
   WriteFunctionName:
     Type: String
+    Description: The output WriteFunctionName of template.yaml.
   TableName:
     Type: String
+    Description: The output TableName of template.yaml.
 
 Resources:
   Dashboard:

@@ -13,6 +13,7 @@ Parameters:
     Description: "Name of the table, such as the output TableName of template.yaml." }
   VpcId:
     Type: AWS::EC2::VPC::Id
+    Description: The VPC of the load balancer.
   SubnetIds:
     Type: List<AWS::EC2::Subnet::Id>
     Description: Subnets of the VPC in at least two availability zones.

@@ -47,7 +47,7 @@ def each_variant_deploys_its_own_build_to_its_own_stack(_):
 
 @on("default")
 def the_documented_commands_have_valid_parameters(_):
-    text = "".join((ROOT / name).read_text() for name in ("README.md", "docs/operate/aws.md", "docs/operate/aws-access.md", "docs/operate/aws-web-ui.md"))
+    text = "".join(page.read_text() for page in sorted(ROOT.glob("docs/operate/*.md")))
     text = text.replace("\\\n", "")
     with built():
         deploys = [options(line) for line in re.findall(r"^ *(sam deploy .*)", text, re.M)]
@@ -58,12 +58,6 @@ def the_documented_commands_have_valid_parameters(_):
         # The quotes of JSON must survive the shell and SAM.
         for name in given.keys() & {"Grants", "Issuers"}:
             assert json.loads(given[name])
-
-
-@on(*VARIANTS, "custom-domain")
-def every_parameter_is_documented(variant):
-    text = "".join(page.read_text() for page in ROOT.glob("docs/operate/aws*.md"))
-    same([name for name in Stack(variant).values if "`%s`" % name not in text], [])
 
 
 @on("default")

@@ -1,7 +1,7 @@
 """Tests the `registrar` commands that README and docs show outside of ```console blocks.
 
 The program must know each command and its flags. The commands for a data folder are also run; `ministack/start.py` runs those for a table.
-`tests/serve/access/commands.py` runs the session of docs/security/authorization.md.
+`tests/serve/access/commands.py` runs the session of docs/security/authentication.md.
 """
 import re
 import shlex

@@ -88,7 +88,7 @@ def each_alarm_has_a_run_book():
     for path in {ROOT / "template.yaml", *ROOT.glob("infra/*.yaml")} - {ROOT / "infra/alarms.yaml"}:
         resources = yaml.load(path.read_text(), yaml.BaseLoader)["Resources"]
         alarms |= {name for name, resource in resources.items() if resource["Type"] == "AWS::CloudWatch::Alarm"}
-    books = re.findall(r"^### (\w+Alarm)$", (ROOT / "docs/operate/serve.md").read_text(), re.M)
+    books = re.findall(r"^### (\w+Alarm)$", (ROOT / "docs/operate/run-books.md").read_text(), re.M)
     checks.equal(set(books), alarms, "each of %d alarms has a run book" % len(alarms))
 
 

@@ -64,7 +64,7 @@ def without_credentials():
 
 def documented_session():
     """Only the port differs from the page."""
-    script = re.search(r"```sh\n(.*?)```", (ROOT / "docs/security/authorization.md").read_text(), re.S)[1]
+    script = re.search(r"```sh\n(.*?)```", (ROOT / "docs/security/authentication.md").read_text(), re.S)[1]
     before, args, after = re.split(r"registrar serve (.*) &\n", script)
 
     def shell(lines):
@@ -72,12 +72,12 @@ def documented_session():
         return subprocess.run(["sh", "-ec", lines], env=clean_env({"PROGRAM": binary()}), capture_output=True, text=True, check=True).stdout
 
     shell(before)
-    checks.true(re.fullmatch(KEY, Path("admin.key").read_text()), "docs/security/authorization.md: stdout has only the key")
+    checks.true(re.fullmatch(KEY, Path("admin.key").read_text()), "docs/security/authentication.md: stdout has only the key")
     with Serve(*ANY, *args.split()) as server:
         shown = shell(after.replace("http://127.0.0.1:8081", server.url))
     row = r"orders +developer=orders-\*,viewer=shared-\* +-( +\d{4}-\d\d-\d\d){2}"
     for what, pattern in (("create", KEY), ("list", row), ("explain", r"allowed +true\nprincipal +key:admin\n(?s:.*)reason .*administrator")):
-        checks.true(re.search(pattern, shown), "docs/security/authorization.md: " + what, shown)
+        checks.true(re.search(pattern, shown), "docs/security/authentication.md: " + what, shown)
 
 
 def life_of_a_key():
