@@ -22,6 +22,7 @@ TOP_LEVEL = {
 # The directions of dependencies among our own crates, tests left aside: a crate may use only the crates on its line.
 MAY_USE = {
     "registrar-model": set(),
+    "registrar-api": {"registrar-model"},
     "registrar-java-regex": set(),
     "registrar-formats": {"registrar-java-regex", "registrar-model"},
     "registrar-content-rules": {"registrar-formats", "registrar-model"},

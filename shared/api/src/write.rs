@@ -5,10 +5,26 @@
 
 use serde::{Serialize, Serializer};
 use serde_json::ser::Formatter;
+use std::cell::Cell;
 use std::io::{self, Write};
 
-/// The JSON of an answer.
-pub(crate) fn to_json(body: &impl Serialize) -> serde_json::Result<Vec<u8>> {
+thread_local! {
+    /// Whether the serializer is that of [`to_json`]. Serde has no way to ask it, and any other would write bytes as numbers.
+    static TAKES_BYTES: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Puts [`TAKES_BYTES`] back, also after a panic.
+struct Restore(bool);
+
+impl Drop for Restore {
+    fn drop(&mut self) {
+        TAKES_BYTES.set(self.0);
+    }
+}
+
+/// The JSON of an answer: the same bytes as from `serde_json::to_vec`, but faster.
+pub fn to_json(body: &impl Serialize) -> serde_json::Result<Vec<u8>> {
+    let _restore = Restore(TAKES_BYTES.replace(true));
     // Most answers fit, and are not copied while they grow.
     let mut json = Vec::with_capacity(1_024);
     body.serialize(&mut serde_json::Serializer::with_formatter(&mut json, BytesAsText))?;
@@ -16,9 +32,9 @@ pub(crate) fn to_json(body: &impl Serialize) -> serde_json::Result<Vec<u8>> {
 }
 
 /// For `serialize_with`: [`to_json`] writes the member as any other text, but faster.
-pub(super) fn schema_text<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::Error> {
-    let has_controls = text.bytes().min().is_some_and(|lowest| lowest < b' ');
-    if has_controls { serializer.serialize_str(text) } else { serializer.serialize_bytes(text.as_bytes()) }
+pub(crate) fn schema_text<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::Error> {
+    let as_bytes = TAKES_BYTES.get() && text.bytes().min().is_none_or(|lowest| lowest >= b' ');
+    if as_bytes { serializer.serialize_bytes(text.as_bytes()) } else { serializer.serialize_str(text) }
 }
 
 /// How many backslashes stand before each byte.
@@ -59,6 +75,7 @@ mod tests {
         for letter in ('\0'..='\u{ff}').chain(['\u{2028}', '\u{1F600}']) {
             for text in [String::new(), letter.to_string().repeat(300), format!("\"a{letter}\\").repeat(100)] {
                 assert_eq!(to_json(&Text(&text)).unwrap(), serde_json::to_vec(&text).unwrap(), "{letter:?}");
+                assert_eq!(serde_json::to_value(Text(&text)).unwrap(), text, "{letter:?} by another serializer");
             }
         }
     }

@@ -1,0 +1,124 @@
+//! API keys, the policy, explanations and audit events.
+
+use crate::Text;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+/// A key of a principal.
+// It has no `Debug`, since it may hold a secret.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Key<'a> {
+    /// The public part, which is the user of HTTP Basic.
+    pub id: Text<'a>,
+    /// The whole key, `rk_<id>_<secret>`, in the answer that makes its secret.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key: Option<Text<'a>>,
+    /// The name of the principal, without `key:`.
+    pub principal: Text<'a>,
+    /// Grants such as `developer=orders-*`.
+    #[serde(default)]
+    pub roles: Cow<'a, [String]>,
+    /// The groups of the principal, without `key:`.
+    #[serde(default)]
+    pub groups: Cow<'a, [String]>,
+    /// The tags of the principal in own policies.
+    #[serde(default)]
+    pub attributes: Cow<'a, BTreeMap<String, String>>,
+    /// What the key is for.
+    #[serde(default)]
+    pub description: Text<'a>,
+    /// When it was created.
+    pub created: u64,
+    /// When it ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expires: Option<u64>,
+    /// The beginning of the day of its last use, in UTC.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_used: Option<u64>,
+}
+
+/// The grants and own policies in the table. Other members are refused.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemars", schemars(extend("required" = [])))]
+pub struct Policy {
+    /// The number of its changes. A request with another number is refused.
+    #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
+    pub epoch: u64,
+    /// Roles by principal or group.
+    #[serde(default)]
+    pub grants: BTreeMap<String, Vec<String>>,
+    /// Own policies.
+    #[serde(default)]
+    pub cedar: String,
+}
+
+/// Whether a principal may take an action, and why.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct Explanation<'a> {
+    /// Its name.
+    pub principal: Text<'a>,
+    /// Its groups.
+    #[serde(default)]
+    pub groups: Cow<'a, [String]>,
+    /// Its grants from all sources.
+    #[serde(default)]
+    pub roles: Vec<String>,
+    /// The verdict.
+    pub allowed: bool,
+    /// The roles and policies that decide.
+    #[serde(default)]
+    pub reasons: Vec<String>,
+}
+
+/// A change that has committed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct AuditEvent<'a> {
+    /// Unique, and ordered by time.
+    pub event_id: Text<'a>,
+    /// When its transaction was made.
+    pub time: u64,
+    /// Who made it.
+    pub principal: Text<'a>,
+    /// How the principal was authenticated.
+    #[serde(default)]
+    pub method: Text<'a>,
+    /// The id of the key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key_id: Option<Text<'a>>,
+    /// The `operationId` of the call.
+    pub operation: Text<'a>,
+    /// What happened, such as `registered`.
+    pub outcome: Text<'a>,
+    /// The subject; `:.context:` for a context; empty for the registry.
+    #[serde(default)]
+    pub subject: Text<'a>,
+    /// The version; the highest one of a deleted subject.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
+    pub version: Option<u32>,
+    /// Its schema id.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<u32>,
+    /// The SHA-256 of the schema, configuration or policy before.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub before: Option<Text<'a>>,
+    /// The same afterwards.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub after: Option<Text<'a>>,
+    /// More about it, for people.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub detail: Option<Text<'a>>,
+    /// True if it passed only because access is `report-only`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unauthorized: bool,
+    /// The first 128 bytes of `X-Request-ID`.
+    #[serde(default)]
+    pub request_id: Text<'a>,
+}

@@ -1,0 +1,58 @@
+//! The types that a route can name as its body. Types inside them need no line here.
+
+macro_rules! catalog {
+    ($($name:ident $(<$lifetime:lifetime>)?),* $(,)?) => {
+        $(impl crate::$name $(<$lifetime>)? {
+            /// The name of its schema in the OpenAPI document.
+            pub const NAME: &'static str = stringify!($name);
+        })*
+
+        #[cfg(feature = "schemars")]
+        pub(crate) fn add_to(generator: &mut schemars::SchemaGenerator) {
+            $(generator.subschema_for::<crate::$name $(<$lifetime>)?>();)*
+        }
+    };
+}
+
+catalog! {
+    Association<'_>,
+    AssociationBatchResponse<'_>,
+    AssociationResponse<'_>,
+    AuditEvent<'_>,
+    CompatibilityCheckResponse<'_>,
+    Config<'_>,
+    ConfigUpdateRequest<'_>,
+    ContentRule<'_>,
+    Context<'_>,
+    ContextId<'_>,
+    DecodedMessage<'_>,
+    Dek<'_>,
+    Draft<'_>,
+    Empty,
+    EncodedMessage<'_>,
+    Explanation<'_>,
+    ExtendedSchema<'_>,
+    FoundVersion<'_>,
+    Health<'_>,
+    InferredSchema<'_>,
+    Kek<'_>,
+    Key<'_>,
+    Metadata<'_>,
+    Mode<'_>,
+    ModeUpdateRequest<'_>,
+    Policy,
+    RegisterSchemaResponse<'_>,
+    RuleSet<'_>,
+    Schema<'_>,
+    SchemaReference<'_>,
+    SchemaRegistryDeployment<'_>,
+    SchemaRegistryServerVersion<'_>,
+    SchemaString<'_>,
+    SchemaTags<'_>,
+    ServerClusterId<'_>,
+    Stats,
+    SubjectSummary<'_>,
+    SubjectVersion<'_>,
+    Validation,
+    VersionState<'_>,
+}

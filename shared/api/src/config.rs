@@ -1,0 +1,186 @@
+//! Configurations and modes (rest-api.md §3.9, §3.10).
+
+#[cfg(feature = "schemars")]
+use crate::describe::choice;
+use crate::read::present;
+use crate::{Metadata, RuleSet, Text};
+use registrar_model as model;
+use serde::{Deserialize, Serialize};
+
+/// A configuration. Members that are not set are left out.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Config<'a> {
+    /// The subject that answers requests for this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alias: Option<Text<'a>>,
+    /// The same for requests to the key registry.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alias_for_deks: Option<Text<'a>>,
+    /// Whether schemas are normalized.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub normalize: Option<bool>,
+    /// Whether the fields of schemas must follow stricter rules.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub validate_fields: Option<bool>,
+    /// Whether new schemas must follow the strict rules of their language, such as those for default values.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub validate_new_schemas: Option<bool>,
+    /// Stored without effect.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub validate_rules: Option<bool>,
+    /// Which earlier versions a new one must be compatible with, and in which direction.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::Level"))]
+    pub compatibility_level: Option<Text<'a>>,
+    /// How strict the check is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::Policy"))]
+    pub compatibility_policy: Option<Text<'a>>,
+    /// A metadata property whose value divides versions into groups; only versions of one group are compared.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub compatibility_group: Option<Text<'a>>,
+    /// Metadata of each new schema, below those of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub default_metadata: Option<Metadata<'a>>,
+    /// Metadata of each new schema, above those of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub override_metadata: Option<Metadata<'a>>,
+    /// Rules of each new schema, below those of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub default_rule_set: Option<RuleSet<'a>>,
+    /// Rules of each new schema, above those of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub override_rule_set: Option<RuleSet<'a>>,
+}
+
+/// Changes of a configuration: a missing member stays as it is, null clears it. In the answer, all members that are set
+/// after the change.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "schemars", schemars(extend("nullable" = true)))]
+pub struct ConfigUpdateRequest<'a> {
+    /// The subject that answers requests for this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alias: Option<Text<'a>>,
+    /// The same for requests to the key registry.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alias_for_deks: Option<Text<'a>>,
+    /// Whether schemas are normalized.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub normalize: Option<bool>,
+    /// Whether the fields of schemas must follow stricter rules.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub validate_fields: Option<bool>,
+    /// Whether new schemas must follow the strict rules of their language, such as those for default values.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub validate_new_schemas: Option<bool>,
+    /// Stored without effect.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub validate_rules: Option<bool>,
+    /// Which earlier versions a new one must be compatible with, and in which direction.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::Level"))]
+    pub compatibility: Option<Text<'a>>,
+    /// How strict the check is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::Policy"))]
+    pub compatibility_policy: Option<Text<'a>>,
+    /// A metadata property whose value divides versions into groups; only versions of one group are compared.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub compatibility_group: Option<Text<'a>>,
+    /// Metadata of each new schema, below those of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub default_metadata: Option<Metadata<'a>>,
+    /// Metadata of each new schema, above those of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub override_metadata: Option<Metadata<'a>>,
+    /// Rules of each new schema, below those of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub default_rule_set: Option<RuleSet<'a>>,
+    /// Rules of each new schema, above those of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub override_rule_set: Option<RuleSet<'a>>,
+}
+
+/// A mode; an empty object if no mode is set.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct Mode<'a> {
+    /// The mode.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::Mode"))]
+    pub mode: Option<Text<'a>>,
+}
+
+/// The mode to set. The answer repeats the request.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemars", schemars(extend("nullable" = true)))]
+#[allow(clippy::doc_markdown, reason = "the comment is the description in the OpenAPI document")]
+pub struct ModeUpdateRequest<'a> {
+    /// READWRITE, READONLY, READONLY_OVERRIDE, IMPORT or FORWARD, in any case; null clears it.
+    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub mode: Option<Option<Text<'a>>>,
+}
+
+impl<'a> From<&'a model::Config> for Config<'a> {
+    fn from(config: &'a model::Config) -> Self {
+        let text = |value: &'a Option<String>| value.as_deref().filter(|text| !text.is_empty()).map(Text::from);
+        Self {
+            alias: text(&config.alias),
+            alias_for_deks: text(&config.alias_for_deks),
+            normalize: config.normalize,
+            validate_fields: config.validate_fields,
+            validate_new_schemas: config.validate_new_schemas,
+            validate_rules: config.validate_rules,
+            compatibility_level: config.level.map(|level| level.name().into()),
+            compatibility_policy: config.policy.map(|policy| policy.name().into()),
+            compatibility_group: text(&config.compatibility_group),
+            default_metadata: config.default_metadata.as_ref().map(Metadata::from),
+            override_metadata: config.override_metadata.as_ref().map(Metadata::from),
+            default_rule_set: config.default_rule_set.as_ref().map(RuleSet::from),
+            override_rule_set: config.override_rule_set.as_ref().map(RuleSet::from),
+        }
+    }
+}
+
+impl<'a> From<&'a model::Config> for ConfigUpdateRequest<'a> {
+    fn from(config: &'a model::Config) -> Self {
+        let text = |value: &'a Option<String>| value.as_deref().map(Text::from);
+        Self {
+            alias: text(&config.alias),
+            alias_for_deks: text(&config.alias_for_deks),
+            normalize: config.normalize,
+            validate_fields: config.validate_fields,
+            validate_new_schemas: config.validate_new_schemas,
+            validate_rules: config.validate_rules,
+            compatibility: config.level.map(|level| level.name().into()),
+            compatibility_policy: config.policy.map(|policy| policy.name().into()),
+            compatibility_group: text(&config.compatibility_group),
+            default_metadata: config.default_metadata.as_ref().map(Metadata::from),
+            override_metadata: config.override_metadata.as_ref().map(Metadata::from),
+            default_rule_set: config.default_rule_set.as_ref().map(RuleSet::from),
+            override_rule_set: config.override_rule_set.as_ref().map(RuleSet::from),
+        }
+    }
+}
+
+impl From<Option<model::Mode>> for Mode<'_> {
+    fn from(mode: Option<model::Mode>) -> Self {
+        Self { mode: mode.map(|mode| mode.name().into()) }
+    }
+}
+
+impl<'a> From<&'a model::Update<String>> for ModeUpdateRequest<'a> {
+    fn from(update: &'a model::Update<String>) -> Self {
+        let mode = match update {
+            model::Update::Keep => None,
+            model::Update::Clear => Some(None),
+            model::Update::Set(name) => Some(Some(name.into())),
+        };
+        Self { mode }
+    }
+}

@@ -1,0 +1,203 @@
+//! What a schema has beside its text: references, metadata, rules and tags (rest-api.md §3.4 to §3.7). Requests have
+//! the same objects.
+
+#[cfg(feature = "schemars")]
+use crate::describe::choice;
+use crate::read::or_default;
+use crate::{Entries, Text};
+use registrar_model::{self as model, JavaString};
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A reference to a schema.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemars", schemars(extend("required" = [])))]
+pub struct SchemaReference<'a> {
+    /// The name of the schema in the text.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "str::is_empty")]
+    pub name: Text<'a>,
+    /// The subject of the schema.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "str::is_empty")]
+    pub subject: Text<'a>,
+    /// The version of the schema in that subject; -1 in a request means the latest.
+    #[cfg_attr(feature = "schemars", schemars(range(min = -1)))]
+    pub version: i32,
+}
+
+/// Information about a schema beside its text. Empty members are left out.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct Metadata<'a> {
+    /// Tags by the path of their entity.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Entries::is_empty")]
+    pub tags: Entries<'a, Vec<Text<'a>>>,
+    /// Properties by name.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Entries::is_empty")]
+    pub properties: Entries<'a, Text<'a>>,
+    /// Names of the properties with secret values.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub sensitive: Vec<Text<'a>>,
+}
+
+/// Rules that clients run. Empty lists are left out.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct RuleSet<'a> {
+    /// Rules between versions.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub migration_rules: Vec<Rule<'a>>,
+    /// Rules on records.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub domain_rules: Vec<Rule<'a>>,
+    /// Rules on encoded records.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub encoding_rules: Vec<Rule<'a>>,
+    /// Where the rules run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::EnableAt"))]
+    pub enable_at: Option<Text<'a>>,
+}
+
+/// One rule. Answers leave out empty members.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "schemars", schemars(extend("required" = [])))]
+pub struct Rule<'a> {
+    /// A name that is unique in the rule set; a request must have it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<Text<'a>>,
+    /// The purpose of the rule.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub doc: Option<Text<'a>>,
+    /// What the rule does; TRANSFORM if absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::RuleKind"))]
+    pub kind: Option<Text<'a>>,
+    /// When the rule runs; WRITEREAD if absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::RuleMode"))]
+    pub mode: Option<Text<'a>>,
+    /// The engine of the rule, such as CEL; a request must have it.
+    #[serde(rename = "type", skip_serializing_if = "Option::is_none")]
+    pub rule_type: Option<Text<'a>>,
+    /// Tags of the fields that the rule applies to.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub tags: Vec<Text<'a>>,
+    /// Parameters of the engine.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Entries::is_empty")]
+    pub params: Entries<'a, Text<'a>>,
+    /// The expression of the rule.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expr: Option<Text<'a>>,
+    /// The action on success.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub on_success: Option<Text<'a>>,
+    /// The action on failure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub on_failure: Option<Text<'a>>,
+    /// Whether the rule is disabled; false if absent.
+    #[serde(default, deserialize_with = "or_default")]
+    pub disabled: bool,
+}
+
+/// Tags of one entity of a schema.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "schemars", schemars(extend("required" = ["schemaEntity"])))]
+pub struct SchemaTags<'a> {
+    /// The entity.
+    pub schema_entity: SchemaEntity<'a>,
+    /// Its tags.
+    #[serde(default, deserialize_with = "or_default")]
+    pub tags: Cow<'a, [String]>,
+}
+
+/// A record or a field of a schema.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct SchemaEntity<'a> {
+    /// The names from the outermost record to the entity, with dots between them; a dot in front is ignored.
+    pub entity_path: Text<'a>,
+    /// The kind of entity.
+    #[cfg_attr(feature = "schemars", schemars(extend("enum" = ["sr_record", "sr_field"])))]
+    pub entity_type: Text<'a>,
+}
+
+impl<'a> From<&'a model::Reference> for SchemaReference<'a> {
+    fn from(model::Reference { name, subject, version }: &'a model::Reference) -> Self {
+        Self { name: name.into(), subject: subject.into(), version: *version }
+    }
+}
+
+impl From<SchemaReference<'_>> for model::Reference {
+    fn from(SchemaReference { name, subject, version }: SchemaReference<'_>) -> Self {
+        Self { name: name.into_owned(), subject: subject.into_owned(), version }
+    }
+}
+
+impl<'a> From<&'a model::Metadata> for Metadata<'a> {
+    fn from(metadata: &'a model::Metadata) -> Self {
+        Self {
+            tags: metadata.tags.iter().map(|(path, tags)| (path.as_str(), names(tags))).collect(),
+            properties: texts(&metadata.properties),
+            sensitive: names(&metadata.sensitive),
+        }
+    }
+}
+
+impl From<Metadata<'_>> for model::Metadata {
+    fn from(metadata: Metadata<'_>) -> Self {
+        let name = |text: Text<'_>| JavaString::from(text.into_owned());
+        let set = |names: Vec<Text<'_>>| names.into_iter().map(name).collect();
+        Self {
+            tags: metadata.tags.0.into_iter().map(|(path, tags)| (name(path), set(tags))).collect(),
+            properties: metadata.properties.0.into_iter().map(|(key, text)| (name(key), text.into_owned())).collect(),
+            sensitive: set(metadata.sensitive),
+        }
+    }
+}
+
+impl<'a> From<&'a model::RuleSet> for RuleSet<'a> {
+    fn from(set: &'a model::RuleSet) -> Self {
+        let rules = |rules: &'a [model::Rule]| rules.iter().map(Rule::from).collect();
+        Self {
+            migration_rules: rules(&set.migration_rules),
+            domain_rules: rules(&set.domain_rules),
+            encoding_rules: rules(&set.encoding_rules),
+            enable_at: set.enable_at.map(|place| place.name().into()),
+        }
+    }
+}
+
+impl<'a> From<&'a model::Rule> for Rule<'a> {
+    fn from(rule: &'a model::Rule) -> Self {
+        let text = |value: &'a Option<String>| value.as_deref().filter(|text| !text.is_empty()).map(Text::from);
+        Self {
+            name: text(&rule.name),
+            doc: text(&rule.doc),
+            kind: Some(rule.kind.name().into()),
+            mode: Some(rule.mode.name().into()),
+            rule_type: text(&rule.rule_type),
+            tags: rule.tags.as_ref().map(names).unwrap_or_default(),
+            params: rule.params.as_ref().map(texts).unwrap_or_default(),
+            expr: text(&rule.expr),
+            on_success: text(&rule.on_success),
+            on_failure: text(&rule.on_failure),
+            disabled: rule.disabled,
+        }
+    }
+}
+
+fn names(set: &BTreeSet<JavaString>) -> Vec<Text<'_>> {
+    set.iter().map(|name| name.as_str().into()).collect()
+}
+
+fn texts(map: &BTreeMap<JavaString, String>) -> Entries<'_, Text<'_>> {
+    map.iter().map(|(key, text)| (key.as_str(), text.into())).collect()
+}

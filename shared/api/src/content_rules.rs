@@ -1,0 +1,103 @@
+//! Content rules, and the answer of a dry run.
+
+use crate::Text;
+#[cfg(feature = "schemars")]
+use crate::describe::choice;
+use registrar_model as model;
+use serde::{Deserialize, Serialize};
+
+/// A demand on the schemas that are registered.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct ContentRule<'a> {
+    /// Up to 100 letters, digits, `.`, `_` and `-`.
+    pub name: Text<'a>,
+    /// What the rule looks at.
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::ContentRuleType"))]
+    pub rule_type: Text<'a>,
+    /// The parameters of the type, as JSON text.
+    pub config: Text<'a>,
+    /// ERROR refuses a schema that breaks the rule; WARN registers it with a warning.
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::Severity"))]
+    pub level: Text<'a>,
+    /// Subjects in which `*` is any text: `orders-*` in the default context, `:*:orders-*` in every one. None means
+    /// all.
+    #[serde(default)]
+    pub subjects: Vec<Text<'a>>,
+    /// The languages that the rule holds for. None means all.
+    #[serde(default)]
+    #[cfg_attr(feature = "schemars", schemars(with = "Vec<choice::SchemaType>"))]
+    pub schema_types: Vec<Text<'a>>,
+    /// What the rule is for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub description: Option<Text<'a>>,
+    /// Whether the rule is applied.
+    pub active: bool,
+}
+
+/// What a registration would answer now.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct Validation {
+    /// Whether the registration would succeed.
+    pub is_valid: bool,
+    /// The code of its refusal.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error_code: Option<u16>,
+    /// The message of its refusal.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+    /// Whether it would make a version, and not find one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub is_new: Option<bool>,
+    /// The version that it would answer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
+    pub version: Option<u32>,
+    /// The id of the version that it would find.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<u32>,
+    /// The verdict of compatibility; absent with `force`, and after other refusals.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub is_compatible: Option<bool>,
+    /// All reasons that were found: of content rules, then of the other checks.
+    #[serde(default)]
+    pub errors: Vec<String>,
+    /// The violations of rules of level WARN.
+    #[serde(default)]
+    pub warnings: Vec<String>,
+    /// The violations of both levels, in their parts.
+    #[serde(default)]
+    pub violations: Vec<Violation>,
+}
+
+/// A place where a schema breaks a content rule.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct Violation {
+    /// The name of the rule.
+    pub rule: String,
+    /// ERROR refuses a schema that breaks the rule; WARN registers it with a warning.
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::Severity"))]
+    pub level: String,
+    /// The field or type; absent for the schema as a whole.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub path: Option<String>,
+    /// What is wrong.
+    pub message: String,
+}
+
+impl<'a> From<&'a model::ContentRule> for ContentRule<'a> {
+    fn from(rule: &'a model::ContentRule) -> Self {
+        Self {
+            name: rule.name.as_str().into(),
+            rule_type: rule.rule_type.name().into(),
+            config: Text::from(&rule.config),
+            level: rule.severity.name().into(),
+            subjects: rule.subjects.iter().map(|glob| Text::from(&*glob.0)).collect(),
+            schema_types: rule.schema_types.iter().map(|one| one.name().into()).collect(),
+            description: rule.description.as_ref().map(Text::from),
+            active: rule.is_active,
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! The answers and error codes of the REST API, each declared once.
+//!
+//! The server writes these types, the client reads them, and the OpenAPI document and the error reference are derived
+//! from them. A type has the name of its OpenAPI schema, its doc comments are the descriptions there, and the order of
+//! its fields is the order on the wire.
+//!
+//! The server borrows texts; a reader gets `Schema<'static>`, which owns them. Other registries answer with fewer or
+//! more members, so reading ignores unknown ones and needs only those without which an answer means nothing. For the
+//! same reason, constants such as the schema type are texts, which `registrar-model` parses.
+
+mod access;
+mod association;
+mod catalog;
+mod config;
+mod content;
+mod content_rules;
+mod drafts;
+mod entries;
+mod error;
+mod error_code;
+mod key_registry;
+mod messages;
+mod nullable;
+mod read;
+mod schema;
+mod search;
+mod server;
+mod states;
+mod write;
+
+#[cfg(feature = "schemars")]
+pub mod describe;
+#[cfg(feature = "schemars")]
+mod error_reference;
+
+pub use access::{AuditEvent, Explanation, Key, Policy};
+pub use association::{Association, AssociationBatchResponse, AssociationInfo, AssociationResponse, AssociationResult};
+pub use config::{Config, ConfigUpdateRequest, Mode, ModeUpdateRequest};
+pub use content::{Metadata, Rule, RuleSet, SchemaEntity, SchemaReference, SchemaTags};
+pub use content_rules::{ContentRule, Validation, Violation};
+pub use drafts::Draft;
+pub use entries::Entries;
+pub use error::ErrorBody;
+pub use error_code::ErrorCode;
+pub use key_registry::{Dek, Kek};
+pub use messages::{DecodedMessage, EncodedMessage, InferredSchema};
+pub use nullable::or_null;
+pub use read::{Declared, declared};
+pub use schema::{
+    CompatibilityCheckResponse, ContextId, ExtendedSchema, RegisterSchemaResponse, Schema, SchemaString, SubjectVersion,
+};
+pub use search::{FoundVersion, SearchMatch};
+pub use server::{
+    Clusters, Context, Empty, Health, SchemaRegistryDeployment, SchemaRegistryServerVersion, Scope, ServerClusterId,
+    Stats,
+};
+pub use states::{SubjectSummary, VersionState};
+pub use write::to_json;
+
+/// A text of an answer: borrowed where it is written, owned where it is read.
+pub type Text<'a> = std::borrow::Cow<'a, str>;

@@ -1,0 +1,56 @@
+//! The answers of the codecs.
+
+use crate::Text;
+#[cfg(feature = "schemars")]
+use crate::describe::choice;
+use crate::read::{avro, or_avro};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// A message in the wire format.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct EncodedMessage<'a> {
+    /// The id of the schema.
+    pub id: u32,
+    /// The guid of the schema.
+    pub guid: Text<'a>,
+    /// The key or value of the record, in base64.
+    pub message: Text<'a>,
+    /// The header `__key_schema_id` or `__value_schema_id`, in base64.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub header: Option<Text<'a>>,
+}
+
+/// The content of a message.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct DecodedMessage<'a> {
+    /// The id of the schema.
+    pub id: u32,
+    /// The guid of the schema.
+    pub guid: Text<'a>,
+    /// The language of the schema.
+    #[serde(default = "avro", deserialize_with = "or_avro")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
+    pub schema_type: Text<'a>,
+    /// The full name of a Protobuf message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub message_type: Option<Text<'a>>,
+    /// The message as JSON.
+    pub value: Value,
+}
+
+/// A schema, as the body of a registration has it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct InferredSchema<'a> {
+    /// The language.
+    #[serde(default = "avro", deserialize_with = "or_avro")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
+    pub schema_type: Text<'a>,
+    /// The text.
+    pub schema: Text<'a>,
+}

@@ -1,0 +1,69 @@
+//! Reading: what stands for a member that another registry leaves out or sends as `null`, and which members a type has.
+
+use crate::Text;
+use registrar_model::SchemaType;
+use serde::de::{DeserializeOwned, Error, Visitor, value};
+use serde::{Deserialize, Deserializer};
+
+/// Reads `null` as an empty value.
+pub(crate) fn or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(input: D) -> Result<T, D::Error> {
+    Option::deserialize(input).map(Option::unwrap_or_default)
+}
+
+/// Tells `null` from a missing member.
+pub(crate) fn present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(input: D) -> Result<Option<T>, D::Error> {
+    T::deserialize(input).map(Some)
+}
+
+/// Karapace and older versions of Confluent name every schema type but this one.
+pub(crate) fn avro<'a>() -> Text<'a> {
+    SchemaType::Avro.name().into()
+}
+
+pub(crate) fn or_avro<'de, 'a, D: Deserializer<'de>>(input: D) -> Result<Text<'a>, D::Error> {
+    Ok(Option::deserialize(input)?.unwrap_or_else(avro))
+}
+
+/// The name of a type and the names of its members.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Declared {
+    /// The name of its schema in the OpenAPI document.
+    pub name: &'static str,
+    /// As on the wire.
+    pub members: &'static [&'static str],
+}
+
+/// What a type declares, for the server's own reader of the objects that requests share with answers.
+///
+/// It is empty for a type that flattens another one into itself.
+pub fn declared<T: DeserializeOwned>() -> Declared {
+    let mut declared = Declared::default();
+    // The probe has no value to give, so this always fails, after serde has told it the names.
+    drop(T::deserialize(Probe(&mut declared)));
+    declared
+}
+
+struct Probe<'a>(&'a mut Declared);
+
+impl<'de> Deserializer<'de> for Probe<'_> {
+    type Error = value::Error;
+
+    fn deserialize_struct<V: Visitor<'de>>(
+        self,
+        name: &'static str,
+        members: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Self::Error> {
+        *self.0 = Declared { name, members };
+        self.deserialize_any(visitor)
+    }
+
+    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Self::Error> {
+        Err(Error::custom(""))
+    }
+
+    serde::forward_to_deserialize_any! {
+        bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit unit_struct newtype_struct
+        seq tuple tuple_struct map enum identifier ignored_any
+    }
+}

@@ -1,0 +1,231 @@
+//! Schemas and versions (rest-api.md §3.2, §3.3, §3.7, §3.8).
+
+#[cfg(feature = "schemars")]
+use crate::describe::choice;
+use crate::read::{avro, or_avro, or_default};
+use crate::write::schema_text;
+use crate::{Association, Metadata, RuleSet, SchemaReference, SchemaTags, Text};
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+
+/// A version of a subject.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Schema<'a> {
+    /// The subject, with its context unless that is the default one.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "str::is_empty")]
+    #[cfg_attr(feature = "schemars", schemars(!skip_serializing_if))]
+    pub subject: Text<'a>,
+    /// The number of the version.
+    #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
+    pub version: u32,
+    /// The id in its context.
+    pub id: u32,
+    /// The hash of the content, as a UUID.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(!skip_serializing_if))]
+    pub guid: Option<Text<'a>>,
+    /// The schema language.
+    #[serde(default = "avro", deserialize_with = "or_avro")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
+    pub schema_type: Text<'a>,
+    /// The schemas it refers to, as stored; left out if there are no references.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub references: Vec<SchemaReference<'a>>,
+    /// The metadata, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub metadata: Option<Metadata<'a>>,
+    /// The schema text.
+    #[serde(
+        default,
+        deserialize_with = "or_default",
+        serialize_with = "schema_text",
+        skip_serializing_if = "str::is_empty"
+    )]
+    #[cfg_attr(feature = "schemars", schemars(!default, !skip_serializing_if))]
+    pub schema: Text<'a>,
+    /// The entities with one of the tags in `findTags`, each with its tags.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub schema_tags: Vec<SchemaTags<'a>>,
+    /// When the version was written, in milliseconds since 1970; on stored versions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ts: Option<u64>,
+    /// Whether it is soft-deleted; on stored versions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub deleted: Option<bool>,
+    /// The state of the version; left out if it is enabled. Only in registrar.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::VersionState"))]
+    pub state: Option<Text<'a>>,
+    /// The rules, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rule_set: Option<RuleSet<'a>>,
+    /// The principal that registered it, if that is known and asked for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub created_by: Option<Text<'a>>,
+}
+
+/// A version of a subject in a list.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "schemars", schemars(transform = crate::describe::without(&["schemaTags", "createdBy"])))]
+pub struct ExtendedSchema<'a> {
+    /// The version. Its rule set is in `rule_set`, because the list has that member last.
+    #[serde(flatten)]
+    pub schema: Schema<'a>,
+    /// The aliases that lead to the subject, if the request asks for them.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub aliases: Vec<String>,
+    /// The associations of the subject, if the request asks for them.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub associations: Vec<Association<'a>>,
+    /// The rules, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rule_set: Option<RuleSet<'a>>,
+}
+
+/// A schema by its id or guid.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct SchemaString<'a> {
+    /// A subject with the schema; not by guid.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub subject: Option<Text<'a>>,
+    /// The version in that subject; not by guid.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
+    pub version: Option<u32>,
+    /// The hash of the content, as a UUID.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(!skip_serializing_if))]
+    pub guid: Option<Text<'a>>,
+    /// The schema language.
+    #[serde(default = "avro", deserialize_with = "or_avro")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
+    pub schema_type: Text<'a>,
+    /// The schema text.
+    #[serde(
+        default,
+        deserialize_with = "or_default",
+        serialize_with = "schema_text",
+        skip_serializing_if = "str::is_empty"
+    )]
+    #[cfg_attr(feature = "schemars", schemars(!default, !skip_serializing_if))]
+    pub schema: Text<'a>,
+    /// The schemas it refers to, as stored; left out if there are no references.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub references: Vec<SchemaReference<'a>>,
+    /// The metadata, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub metadata: Option<Metadata<'a>>,
+    /// The rules, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rule_set: Option<RuleSet<'a>>,
+    /// The entities with one of the tags in `findTags`, each with its tags.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub schema_tags: Vec<SchemaTags<'a>>,
+    /// The highest id of the context, if the request asks for it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_id: Option<u32>,
+    /// When the version was written, in milliseconds since 1970; on stored versions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ts: Option<u64>,
+    /// Whether it is soft-deleted; on stored versions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub deleted: Option<bool>,
+}
+
+/// A schema as registered.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct RegisterSchemaResponse<'a> {
+    /// The id in its context.
+    pub id: u32,
+    /// The number of the version.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(!skip_serializing_if, range(min = 1)))]
+    pub version: Option<u32>,
+    /// The hash of the content, as a UUID.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(!skip_serializing_if))]
+    pub guid: Option<Text<'a>>,
+    /// The schema language.
+    #[serde(default = "avro", deserialize_with = "or_avro")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
+    pub schema_type: Text<'a>,
+    /// The schemas it refers to, as stored; left out if there are no references.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
+    pub references: Vec<SchemaReference<'a>>,
+    /// The metadata, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub metadata: Option<Metadata<'a>>,
+    /// The rules, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rule_set: Option<RuleSet<'a>>,
+    /// The schema text.
+    #[serde(
+        default,
+        deserialize_with = "or_default",
+        serialize_with = "schema_text",
+        skip_serializing_if = "str::is_empty"
+    )]
+    #[cfg_attr(feature = "schemars", schemars(!default, !skip_serializing_if))]
+    pub schema: Text<'a>,
+    /// When the version was written, in milliseconds since 1970; on stored versions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ts: Option<u64>,
+    /// Whether it is soft-deleted; on stored versions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub deleted: Option<bool>,
+    /// Where the new version breaks content rules of level WARN. An addition to Confluent's answer.
+    #[serde(default, deserialize_with = "or_default", skip_serializing_if = "<[_]>::is_empty")]
+    pub warnings: Cow<'a, [String]>,
+}
+
+/// A subject and one of its versions.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct SubjectVersion<'a> {
+    /// The subject, with its context unless that is the default one.
+    pub subject: Text<'a>,
+    /// The number of the version.
+    #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
+    pub version: u32,
+}
+
+/// A context and the id that a schema has there.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct ContextId<'a> {
+    /// The context with a dot in front; `.` is the default one.
+    pub context: Text<'a>,
+    /// The id in that context.
+    pub id: u32,
+}
+
+/// The result of a compatibility check.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct CompatibilityCheckResponse<'a> {
+    /// Whether the schema is compatible.
+    pub is_compatible: bool,
+    /// The reasons, if the request asks for them; possibly empty.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub messages: Option<Vec<Text<'a>>>,
+}
+
+impl<'a> From<Schema<'a>> for ExtendedSchema<'a> {
+    fn from(mut schema: Schema<'a>) -> Self {
+        Self { rule_set: schema.rule_set.take(), schema, aliases: Vec::new(), associations: Vec::new() }
+    }
+}
+
+impl<'a> From<ExtendedSchema<'a>> for Schema<'a> {
+    fn from(listed: ExtendedSchema<'a>) -> Self {
+        Self { rule_set: listed.rule_set, ..listed.schema }
+    }
+}

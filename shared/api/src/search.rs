@@ -1,0 +1,53 @@
+//! The results of a search.
+
+use crate::Text;
+#[cfg(feature = "schemars")]
+use crate::describe::choice;
+use crate::read::{avro, or_avro};
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+
+/// A version of which all terms of a search hold.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct FoundVersion<'a> {
+    /// The subject, with its context.
+    pub subject: Text<'a>,
+    /// The number of the version.
+    #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
+    pub version: u32,
+    /// The schema id.
+    pub id: u32,
+    /// The language.
+    #[serde(default = "avro", deserialize_with = "or_avro")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
+    pub schema_type: Text<'a>,
+    /// `true` if the version is soft-deleted.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub deleted: bool,
+    /// The metadata properties `owner` and `owner_…` that are not sensitive.
+    #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
+    pub owners: Cow<'a, [String]>,
+    /// How many types and fields match; 0 if only subject, owner or namespace do.
+    #[serde(default)]
+    #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
+    pub match_count: usize,
+    /// The first of them, at most 20.
+    #[serde(default)]
+    pub matches: Vec<SearchMatch<'a>>,
+}
+
+/// A named type or a field that matches.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct SearchMatch<'a> {
+    /// Which of the two it is.
+    #[cfg_attr(feature = "schemars", schemars(extend("enum" = ["field", "record"])))]
+    pub kind: Text<'a>,
+    /// The full name, such as `shop.Order.email`; in JSON Schema `$.address.street`.
+    pub path: Text<'a>,
+    /// Its tags, in the text or by metadata.
+    #[serde(default)]
+    pub tags: Cow<'a, [String]>,
+}

@@ -1,0 +1,68 @@
+//! The states of versions, and the summary of a subject.
+
+use crate::Text;
+#[cfg(feature = "schemars")]
+use crate::describe::choice;
+use serde::{Deserialize, Serialize};
+
+/// A version with its state.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct VersionState<'a> {
+    /// The subject, with its context unless that is the default one.
+    pub subject: Text<'a>,
+    /// The number of the version.
+    #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
+    pub version: u32,
+    /// The id of its schema.
+    pub id: u32,
+    /// The state.
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::VersionState"))]
+    pub state: Text<'a>,
+    /// When it stopped being enabled, in milliseconds since 1970; left out if it is enabled.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since: Option<u64>,
+}
+
+/// The versions of a subject, and the settings in force for it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct SubjectSummary<'a> {
+    /// The subject, with its context unless that is the default one.
+    pub subject: Text<'a>,
+    /// The highest live version that is not disabled, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
+    pub latest_version: Option<u32>,
+    /// The id of that version.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub latest_id: Option<u32>,
+    /// The schema language of that version.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
+    pub schema_type: Option<Text<'a>>,
+    /// The live versions, in any state.
+    #[cfg_attr(feature = "schemars", schemars(inner(range(min = 1))))]
+    pub versions: Vec<u32>,
+    /// The live versions that are deprecated.
+    #[serde(default)]
+    #[cfg_attr(feature = "schemars", schemars(inner(range(min = 1))))]
+    pub deprecated_versions: Vec<u32>,
+    /// The live versions that are disabled.
+    #[serde(default)]
+    #[cfg_attr(feature = "schemars", schemars(inner(range(min = 1))))]
+    pub disabled_versions: Vec<u32>,
+    /// The soft-deleted versions.
+    #[serde(default)]
+    #[cfg_attr(feature = "schemars", schemars(inner(range(min = 1))))]
+    pub deleted_versions: Vec<u32>,
+    /// The level in force, if the caller may read it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::Level"))]
+    pub compatibility_level: Option<Text<'a>>,
+    /// The mode in force, if the caller may read it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schemars", schemars(with = "choice::Mode"))]
+    pub mode: Option<Text<'a>>,
+}
