@@ -10,6 +10,10 @@ RELEASES = sorted(path.name.removesuffix(".tar.xz") for path in archive.FOLDER.g
 # The last use of a key and the time of the counts change by reading. An import gives new times, and new guids to associations.
 VARIES = {"lastUsed", "asOf"}
 VARIES_AFTER_IMPORT = VARIES | {"ts", "since", "createTs", "updateTs"}
+# Wrong responses of a release, with the right ones. Each has its line in the changelog.
+CORRECTIONS = {
+    "GET /contexts/.staging/schemas/ids/1?subject=orders": {"status": 200, "body": {"schema": '"long"'}},
+}
 
 
 def differences(old, new, varies, place=""):
@@ -30,9 +34,9 @@ def assert_answers_as_recorded(url, record, varies=VARIES):
         method, path, _ = exchange["request"]
         now = shortened(registry.ask(exchange["request"]))
         own = {"guid"} if varies is VARIES_AFTER_IMPORT and path.startswith("/associations") else set()
-        wrong += differences(exchange["response"], now, varies | own, f"{method} {path} ")
+        wrong += differences(CORRECTIONS.get(f"{method} {path}", exchange["response"]), now, varies | own, f"{method} {path} ")
     assert len(record["exchanges"]) > 150
-    assert wrong == []
+    assert not wrong, "\n".join(wrong)
     return registry
 
 
