@@ -28,7 +28,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     env:
       TARGET: ${{ matrix.target }}
-      PROGRAM: target/${{ matrix.target }}/release/registrar
+      PROGRAM: target/${{ matrix.target }}/dist/registrar
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }

@@ -4,10 +4,10 @@ set -eu
 target=${1:?"usage: $0 TARGET [ARGUMENT...]"}
 shift
 cd "$(dirname "$0")/../.."
-profile=${PROFILE:-release}
+profile=${PROFILE:-dist}
 case $profile in dev) folder=debug ;; *) folder=$profile ;; esac
 # The tags of the wheels in pack.py name these versions of macOS and glibc.
-export MACOSX_DEPLOYMENT_TARGET=11.0 CARGO_PROFILE_RELEASE_STRIP=symbols
+export MACOSX_DEPLOYMENT_TARGET=11.0
 case $target in
 *-gnu) set -- zigbuild --target "$target.2.28" "$@" ;;
 *-musl) set -- zigbuild --target "$target" "$@" ;;
