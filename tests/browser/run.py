@@ -151,6 +151,8 @@ def main(*wanted):
     print("counts: " + ", ".join("%s %.0f" % count for count in counts.items()))
     if not wanted and not checks.failed:
         print(PROOF.format(**counts))
+    elif not checks.failed:
+        print("proof: in Chromium these parts passed: %s (%s)" % (", ".join(wanted), ", ".join("%s %.0f" % count for count in counts.items())))
     checks.finish("browser")
 
 

@@ -1,6 +1,7 @@
 """Runs the assertions on the transformed templates, for each variant: `tests/run template`.
 
 REGISTRAR_TEMPLATES names another folder with template.yaml, infra/ and samconfig.toml, such as those of an older release.
+With `--first-variant` each assertion runs only for the first of its variants.
 """
 import os
 import sys
@@ -18,7 +19,7 @@ def main():
     checks = Checks()
     for module in (changes, commands, table, keks, api_body, functions, monitoring, fronts, access, routes, pages, parameters, lint):
         for name, test in vars(module).items():
-            for variant in getattr(test, "variants", ()):
+            for variant in getattr(test, "variants", ())[:1 if "--first-variant" in sys.argv else None]:
                 failure = ""
                 try:
                     test(variant)

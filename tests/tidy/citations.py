@@ -9,7 +9,7 @@ import re
 
 FOLDER = "docs/internals/spec"
 DEFAULT = "rest-api.md"
-SUFFIXES = (".rs", ".py", ".tsv", ".toml", ".yaml", ".md", "tests/run")
+SUFFIXES = (".rs", ".py", ".tsv", ".toml", ".yaml", ".md")
 
 NAME = r"(?P<name>[a-z][a-z0-9]*(?:-[a-z0-9]+)*\.md)"
 NUMBER = r"§(?P<number>\d+(?:\.\d+)*)"

@@ -7,5 +7,5 @@ from conformance import engine
 
 if __name__ == "__main__":
     with engine.servers(Path(__file__).resolve().parent) as endpoints:
-        status, lines = engine.cargo(["second_opinion"], REGISTRAR_CASES_ENDPOINTS=endpoints, REGISTRAR_ACCESS_MATRIX="1")
+        status, lines = engine.second_opinion(endpoints, REGISTRAR_ACCESS_MATRIX="1")
     sys.exit(status or not any(line.startswith("proof: ") for line in lines))

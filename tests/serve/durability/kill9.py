@@ -1,4 +1,4 @@
-"""`kill -9` of a server that eight clients write to, fifty times over one data folder.
+"""`kill -9` of a server that eight clients write to, fifty times over one data folder, or as often as an argument says.
 
 Each client has subjects of its own (registrations of new, existing and deleted contents, with references, imports; soft and
 permanent deletes of versions and subjects; configurations). So their state is known up to the client's one request without an
@@ -24,7 +24,7 @@ from serve.process import Serve
 from serve.http_client import Http, segment
 from trail import Trail
 
-ROUNDS = 50
+ROUNDS = int(sys.argv[1]) if sys.argv[1:] else 50
 CLIENTS = 8
 ACKS = (5, 120)
 SURVEY_EVERY = 10

@@ -2,6 +2,7 @@
 
     run.py             all kinds; the other client's latencies are printed and judged: `docs/reference/limits.md`, "Latency of other clients"
     run.py --latency   the same with more time for each kind, and with longer chains
+    run.py --untimed   all kinds with few repetitions; latencies are not judged
     run.py KIND...     only these kinds
 """
 import json
@@ -31,6 +32,7 @@ from serve.process import Serve
 from serve.http_client import Http, segment
 
 MEMORY = 256
+TIMED = "--untimed" not in sys.argv[1:]
 checks = Checks()
 
 
@@ -162,7 +164,7 @@ def normal(where, polite, wanted):
 
 def attacked(server, where, only, long):
     """Runs all kinds, each after as much time of normal load. Returns the attack, the latencies, and the peak by kind."""
-    http, wanted = Http(server.url, timeout=120), felt.ENOUGH * (6 if long else 1)
+    http, wanted = Http(server.url, timeout=120), felt.ENOUGH * (6 if long else 1) if TIMED else 20
     checks.equal(settle(http), 200, "the other client has what it asks for")
     attack, polite, resident = Attack(where, checks), Polite(where), {}
     polite.wait(polite.enter("start"), 50)
@@ -170,7 +172,7 @@ def attacked(server, where, only, long):
     for name, step in kinds(server, attack, polite, wanted):
         if only and name not in only:
             continue
-        normal(where, polite, felt.SLICE)
+        normal(where, polite, felt.SLICE if TIMED else wanted)
         begun, began = polite.enter(name), time.monotonic()
         checks.run(step)
         while name not in ONCE and polite.since(begun) < wanted:
@@ -188,7 +190,7 @@ def attacked(server, where, only, long):
 
 def main():
     long = "--latency" in sys.argv[1:]
-    only = [one for one in sys.argv[1:] if one != "--latency"]
+    only = [one for one in sys.argv[1:] if one not in ("--latency", "--untimed")]
     with tempfile.TemporaryDirectory() as work:
         log = open(os.path.join(work, "log"), "wb")
         with Serve("--listen", "127.0.0.1:0", "--data", os.path.join(work, "data"), env={"REGISTRAR_CODECS": "true"}, log=log) as server:
@@ -206,9 +208,8 @@ def main():
         chained, highest = long_chains(checks, long)
         tried, peak = tried + chained, max(peak, highest)
     checks.true(peak < MEMORY, "memory: %d MB at the start, %d MB at the peak, at most %d MB" % (idle, peak, MEMORY))
-    worst = felt.judge(checks, times, resident)
-    print("proof: %d bad inputs tried, %d server errors, peak memory %d MB, 99th percentile of other clients at most %.1f times normal"
-          % (tried, attack.faults, peak, worst))
+    latency = ", 99th percentile of other clients at most %.1f times normal" % felt.judge(checks, times, resident) if TIMED else ""
+    print("proof: %d bad inputs tried, %d server errors, peak memory %d MB%s" % (tried, attack.faults, peak, latency))
     checks.finish("hostile")
 
 

@@ -28,8 +28,9 @@ struct Job<'a> {
     call: usize,
 }
 
-/// Hits every call of every row with every event that can happen to it.
-pub fn run(rows: &[Row], kind: TestTable) -> Matrix {
+/// Hits every call of every row with every event that can happen to it; with `one_in` above 1, with only such a share of the
+/// events. The share moves on with each call and each row, so that all events occur.
+pub fn run(rows: &[Row], kind: TestTable, one_in: usize) -> Matrix {
     let normal = parallel::each(rows, |row| Undisturbed::of(row, kind));
     let mut matrix = Matrix {
         violations: normal.iter().filter_map(|normal| normal.as_ref().err().cloned()).collect(),
@@ -40,7 +41,7 @@ pub fn run(rows: &[Row], kind: TestTable) -> Matrix {
     for (row, (of, normal)) in rows.iter().zip(&normal).enumerate() {
         let Ok(normal) = normal else { continue };
         for (call, name) in normal.calls.iter().enumerate() {
-            let striking = hits.iter().filter(|hit| hit.can_strike(*name));
+            let striking = hits.iter().filter(|hit| hit.can_strike(*name)).skip((row + call) % one_in).step_by(one_in);
             jobs.extend(striking.map(|&hit| Job { row, of, normal, hit, call }));
         }
     }

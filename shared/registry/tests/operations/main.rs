@@ -1,0 +1,12 @@
+//! The operations of the registry over a table. They are one program, since each program compiles all operations anew.
+
+mod concurrency;
+mod drafts;
+mod equal_contents;
+mod guards;
+mod id_ranges;
+mod lost_answers;
+mod refusals;
+mod search;
+mod sensitive;
+mod whole_subject;

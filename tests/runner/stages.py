@@ -1,0 +1,180 @@
+"""The table of stages. Of those that are ready, the first one starts: stages that mostly wait stand before those that compute."""
+from shlex import quote
+
+from places import ROOT, SHARED, TARGET, VENV
+from stage import LEFT_OUT, Stage
+
+RUST = "python3 tests/runner/rust.py"
+LINT = "python3 tests/runner/lint.py"
+PYTEST = "python -m pytest -q -rfEs -p no:cacheprovider"
+TEMPLATES = ["template.yaml", "infra/load-balancer.yaml", "infra/function-url.yaml"]
+LIBRARIES = "--locked --quiet -p registrar-formats -p registrar-codecs"
+FRONTS = "lambda_rest_api,lambda_function_url,lambda_load_balancer,serve"
+# What most stages need: the program, and tests/.venv, which is the first folder of their PATH.
+PROGRAM = ["python", "release"]
+PROOFS = ["release", "proof-build"]
+ENGINES = [*PROGRAM, "unit-build", "proof-build"]
+
+
+def target(name: str) -> str:
+    return quote(str(TARGET / name))
+
+
+def venv(name: str, program: str = "python") -> str:
+    return quote(str(VENV / name / "bin" / program))
+
+
+def scripts(folder: str, names: str, python: str = "python") -> list[str]:
+    return [f"{python} tests/{folder}/{name}.py" for name in names.split()]
+
+
+def with_packages(name: str) -> str:
+    """Adds the packages of a further environment to those of tests/.venv."""
+    return f'PYTHONPATH="$(echo {quote(str(VENV / name))}/lib/*/site-packages)"'
+
+
+def unless_set(name: str, value: str) -> str:
+    return f'{name}="${{{name}:-{value}}}"'
+
+
+def proof(program: str) -> str:
+    return f"{RUST} run proofs {program}"
+
+
+def without_program() -> list[Stage]:
+    """These run beside the release build."""
+    return [
+        Stage("fmt", ["cargo fmt --all --check", "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml"], quick=True),
+        Stage("python", ["python3 tests/runner/tools.py python"]),
+        Stage("tidy", scripts("tidy", "test_citations tidy", "python3"), quick=True),
+        Stage("lint", [f"{LINT} python"], tools=["python-lint"], needs=["python"], quick=True),
+        Stage("shellcheck", [f"{LINT} shell"], tools=["shellcheck"], quick=True),
+        Stage("eslint", [f"{LINT} javascript"], tools=["node-lint"], quick=True),
+        Stage("runner", [f"{PYTEST} tests/runner"], needs=["python"]),
+        Stage("licences", ["cargo-deny --locked --log-level warn check --hide-inclusion-graph licenses bans sources"], needs=["python"]),
+        Stage("template", ["cfn-lint template.yaml infra/*.yaml"], sample=["python tests/deploy/run.py --first-variant"], needs=["python"],
+              long=["python tests/deploy/run.py", *(f"sam validate --lint --region us-east-1 --template {name}" for name in TEMPLATES)]),
+        # A check that is skipped has its reason in the resource. A template that checkov cannot parse is a failure, too.
+        Stage("checkov", [f"CKV_PARSE_ERROR_FAIL=true CKV_SKIP_PACKAGE_UPDATE_CHECK=true {venv('checkov', 'checkov')} --skip-download "
+                          "--quiet --compact --framework cloudformation --file template.yaml infra/*.yaml"],
+              tools=["python-checkov"], needs=["python"]),
+        Stage("terraform", [f"PATH={target('terraform/bin')}:$PATH CHECKPOINT_DISABLE=1 python tests/install/terraform_applied.py "
+                            f"-plugin-dir={target('terraform/plugins')}"], tools=["terraform"], needs=["python"]),
+        Stage("workflows", ["CGO_ENABLED=0 go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 .github/workflows/*.yml "
+                            "infra/release/*.yml"], tools=["go"]),
+        # The libraries for others, without the features that the rest of the workspace gives their dependencies.
+        Stage("libraries", [f"cargo check {LIBRARIES}", f"RUSTDOCFLAGS='-D warnings' cargo doc --no-deps {LIBRARIES}"]),
+        # What libFuzzer runs is not linked, which would take a C++ compiler.
+        Stage("libfuzzer", [f"cargo metadata --locked --format-version 1 --manifest-path tests/fuzz/libfuzzer_{name}/Cargo.toml >/dev/null"
+                            for name in ("formats", "server")],
+              long=["cargo check --locked --quiet --bins --no-default-features --manifest-path tests/fuzz/libfuzzer_formats/Cargo.toml"]),
+        Stage("rust-client", ["python3 tests/runner/tools.py rust-client"]),
+    ]
+
+
+def compilations() -> list[Stage]:
+    """rust.py says how these share their work."""
+    return [
+        Stage("release", [f"{RUST} compile_release"], compiles=True),
+        Stage("sam", [f"{RUST} sam"], needs=PROGRAM, compiles=True),
+        Stage("unit-build", [f"{RUST} compile_unit"], compiles=True),
+        Stage("proof-build", [f"{RUST} compile_proofs"], needs=["release"], compiles=True),
+        Stage("doctests", [f"{RUST} doctests"], compiles=True, quick=True),
+        Stage("quick", [f"{RUST} compile_quick && REGISTRAR_ENTRY=service {RUST} run quick registrar/conformance"],
+              compiles=True, quick=True, on_request=True),
+        Stage("clippy", [f"{RUST} clippy"], compiles=True, quick=True),
+        Stage("compiles", [f"{RUST} compilations"], compiles=True),
+        # From the last commit, with the features and in a folder of its own: the first time, its processor time is that of a clean build.
+        Stage("cargo-install", compiles=True, tools=["curl"], long=[
+            f"cargo install --locked --force --git {quote(ROOT.as_uri())} registrar --root {target('installed')} "
+            f"--target-dir {target('install')} && REGISTRAR_BIN={target('installed/bin/registrar')} python3 tests/clients/readme.py"]),
+    ]
+
+
+def with_program() -> list[Stage]:
+    """These drive the release build from outside."""
+    integration = f"{PYTEST} tests/integration"
+    transfer = f"{with_packages('glue')} {PYTEST} -s tests/transfer"
+    encryption = f"{with_packages('encryption')} python"
+    no_cases = f"echo {quote(f'left out: there is no {SHARED}/cases')}; exit {LEFT_OUT}"
+    return [
+        Stage("process", ["python tests/serve/durability/process.py"], needs=PROGRAM),
+        Stage("integration", sample=[f"{integration} -m 'not long'"], long=[integration], tools=["curl"], needs=PROGRAM),
+        Stage("access", scripts("serve/access", "tls credentials commands audit pages"), tools=["curl"], needs=PROGRAM),
+        Stage("readme", ["python tests/clients/readme.py", f"{encryption} tests/docs/sessions.py", "python tests/docs/mentions.py"],
+              tools=["curl", "python-encryption"], needs=PROGRAM),
+        Stage("cli", scripts("cli", "connections schemas"), needs=PROGRAM),
+        Stage("transfer", sample=[f"{unless_set('REGISTRAR_IMPORT_HISTORIES', '1')} {transfer}"], tools=["python-glue"], needs=PROGRAM,
+              long=[transfer]),
+        Stage("restore", ["python tests/deploy/restore_drill.py"], needs=PROGRAM),
+        Stage("front", ["python tests/front/run.py"], needs=PROGRAM),
+        Stage("cases", [f"[ -d {quote(f'{SHARED}/cases')} ] || {{ {no_cases}; }}; python tests/conformance/shared_cases.py"],
+              needs=PROGRAM),
+        Stage("metrics", [*scripts("metrics", "scrape traces census", venv("metrics")),
+                          *scripts("metrics", "functions", venv("ministack"))],
+              tools=["python-metrics", "python-ministack"], needs=PROGRAM),
+        Stage("openapi", ["python tests/conformance/openapi.py"], needs=PROGRAM),
+        Stage("clients", [*scripts("clients/python", "confluent community protobuf json_schema rules messages"),
+                          f"{encryption} tests/clients/python/encryption.py", "python tests/clients/snippets.py python"],
+              tools=["python-encryption"], needs=PROGRAM),
+        Stage("node", [*(f"python tests/clients/against_serve.py node tests/clients/node/{name}.js"
+                         for name in ("kafkajs", "confluentinc", "rules")), "python tests/clients/snippets.py node"],
+              tools=["node-clients"], needs=PROGRAM),
+        Stage("go", ["python tests/clients/closed/run.py go", "python tests/clients/snippets.py go"], tools=["go-client"], needs=PROGRAM),
+        Stage("rust", ["python tests/clients/snippets.py rust",
+                       f"python tests/clients/against_serve.py {target('clients-rust/debug/registrar-client-tests')}"],
+              needs=[*PROGRAM, "rust-client"]),
+        Stage("closed", ["python tests/clients/closed/oidc.py",
+                         "python tests/clients/closed/run.py confluent-kafka confluentinc kafkajs rust curl"],
+              tools=["node-clients", "curl"], needs=[*PROGRAM, "rust-client"]),
+        Stage("kill9", sample=["python tests/serve/durability/kill9.py 10"], long=["python tests/serve/durability/kill9.py"],
+              needs=PROGRAM),
+        Stage("folders", ["python tests/serve/durability/folders.py"], needs=PROGRAM),
+        Stage("disk", ["python tests/serve/durability/disk.py"], needs=PROGRAM),
+        Stage("instructions", ["python tests/bench/instructions.py"], tools=["valgrind"], needs=PROGRAM),
+        Stage("install", [f"python tests/install/run.py {venv('install', '')}"], tools=["python-install"], needs=PROGRAM),
+        Stage("image", ["python tests/install/image.py"], needs=PROGRAM),
+        Stage("lambda", ["python tests/lambda/watch.py"], needs=[*PROGRAM, "sam"]),
+        Stage("hostile", sample=["python tests/serve/hostile/run.py --untimed"], long=["python tests/serve/hostile/run.py"],
+              needs=PROGRAM, timed=True),
+        Stage("browser", ["python tests/browser/run.py tour mouse defences"], tools=["chromium", "node-browser", "curl"], needs=PROGRAM,
+              long=["python tests/browser/run.py events hostile keyboard scriptless issuer"]),
+        Stage("browser-large", long=["python tests/browser/run.py large"], tools=["chromium", "node-browser"], needs=PROGRAM, timed=True),
+    ]
+
+
+def test_programs() -> list[Stage]:
+    """These run the tests that are written in Rust."""
+    ministack = venv("ministack")
+    transcripts, explore = proof("registrar/transcripts"), proof("registrar-races/explore")
+    matrix, mutations = proof("registrar-faults/matrix"), proof("registrar-fuzzing/mutations")
+    return [
+        Stage("unit", [f"{RUST} unit"], needs=["unit-build"], quick=True),
+        Stage("ministack", [*scripts("conformance/ministack", "races large start kills", ministack),
+                            f"{ministack} tests/lambda/functions.py"],
+              sample=[f"{ministack} tests/conformance/ministack/run.py --sample"], tools=["python-ministack"], needs=ENGINES,
+              long=scripts("conformance/ministack", "run access_matrix", ministack)),
+        Stage("moto", sample=["python tests/conformance/moto/run.py --sample"], long=["python tests/conformance/moto/run.py"],
+              needs=ENGINES),
+        Stage("conformance", [proof("registrar/conformance"), proof("registrar/access_matrix")], needs=PROOFS),
+        # The sample has every sequence in the process, and those that mix all calls over each other entry point.
+        Stage("transcripts", [f"{unless_set('REGISTRAR_ENTRY', 'service')} {transcripts}"], needs=PROOFS,
+              sample=[f"{unless_set('REGISTRAR_ENTRY', FRONTS)} {unless_set('REGISTRAR_SEQUENCES', 'all-')} {transcripts}"],
+              long=[f"{unless_set('REGISTRAR_ENTRY', FRONTS)} {transcripts}"]),
+        # One run after the other, so that their tables do not mix.
+        Stage("crowd", [proof("registrar-crowd/crowd") + ' --nocapture --test-threads=1 ${REGISTRAR_CROWD:+"$REGISTRAR_CROWD"}'],
+              needs=PROOFS),
+        # Prints the tables of docs/reference/cost.md, and fails if that page has others.
+        Stage("cost", [f"{proof('registrar-faults/units')} | python3 tests/bench/cost.py"], needs=PROOFS),
+        Stage("fuzz", sample=[f"{unless_set('REGISTRAR_FUZZ_SECONDS', '1')} {mutations}"], long=[mutations], needs=PROOFS),
+        Stage("races", [proof("registrar-races/guards")], sample=[f"{unless_set('REGISTRAR_RACES', '2')} {explore}"], long=[explore],
+              needs=PROOFS),
+        Stage("faults", [proof("registrar-faults/access_budget")], sample=[f"{matrix} --sample"], long=[matrix], needs=PROOFS),
+        # Once more by themselves, for what they print: how many values of each file were run, equal and excepted.
+        Stage("vectors", needs=["unit-build"], long=[
+            f"{RUST} run unit registrar-formats/{name} --nocapture --test-threads=1 vectors:: every_kind_of_difference"
+            for name in ("avro", "json", "protobuf")]),
+    ]
+
+
+STAGES = [*without_program(), *compilations(), *with_program(), *test_programs()]

@@ -1,0 +1,131 @@
+"""Installs what a stage needs, unless it is there: `tools.py NAME...`. The exit status is 77 if a tool is missing."""
+import fcntl
+import hashlib
+import os
+import shutil
+import subprocess
+import sys
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+
+from places import LOGS, ROOT, TARGET, VENV
+from stage import LEFT_OUT
+
+TERRAFORM = ["terraform=1.15.5", "terraform-provider-aws=6.46.0", "terraform-provider-random=3.9.0"]
+
+
+class Missing(Exception):
+    """A program that is not installed from here."""
+
+
+def run(*command: str | Path) -> None:
+    subprocess.run(command, cwd=ROOT, check=True)
+
+
+def require(program: str) -> None:
+    if not shutil.which(program):
+        raise Missing(program)
+
+
+def once(folder: Path, version: str, install: Callable[[], None]) -> None:
+    """Makes the folder anew, unless it has this version."""
+    stamp, wanted = folder / ".installed", hashlib.sha256(version.encode()).hexdigest()
+    if not stamp.exists() or stamp.read_text().strip() != wanted:
+        if folder.exists():
+            shutil.rmtree(folder)
+        install()
+        stamp.write_text(wanted + "\n")
+
+
+def python(name: str, *options: str) -> None:
+    """The environment of tests/requirements-NAME.txt. These are below the one of tests/requirements.txt, whose name is empty."""
+    folder, requirements = VENV / name, ROOT / "tests" / (f"requirements-{name}.txt" if name else "requirements.txt")
+
+    def install() -> None:
+        run(sys.executable, "-m", "venv", folder)
+        pinned = ["--no-deps", "--require-hashes", "--only-binary", ":all:"]
+        run(folder / "bin/pip", "install", "--quiet", *pinned, "-r", requirements, *options)
+
+    once(folder, requirements.read_text(), install)
+
+
+def node(folder: str) -> None:
+    require("npm")
+    install = partial(run, "npm", "--prefix", folder, "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error")
+    once(ROOT / folder / "node_modules", (ROOT / folder / "package-lock.json").read_text(), install)
+
+
+def debian(program: str, *more: str) -> None:
+    """Only CI changes the system."""
+    if not shutil.which(program) and os.environ.get("CI") == "true" and shutil.which("apt-get"):
+        apt = [*([] if os.geteuid() == 0 else ["sudo", "--non-interactive"]), "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq"]
+        with (LOGS / "apt.lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            run(*apt, "update")
+            run(*apt, "install", "--no-install-recommends", program, *more)
+    require(program)
+
+
+def terraform() -> None:
+    require("micromamba")
+    folder = TARGET / "terraform"
+    create = ["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge", "--prefix"]
+    once(folder, " ".join(TERRAFORM), partial(run, *create, folder, *TERRAFORM))
+
+
+def rust_client() -> None:
+    """A workspace of its own: none of what this client needs belongs into the lock file of the deployables."""
+    manifest = "tests/clients/rust/Cargo.toml"
+    run("cargo", "build", "--locked", "--quiet", "--manifest-path", manifest, "--target-dir", TARGET / "clients-rust")
+
+
+def go_client() -> None:
+    require("go")
+    go = ["env", "CGO_ENABLED=0", "go", "-C", "tests/clients/go"]
+    run(*go, "build", "-mod=readonly", "-buildvcs=false", "-o", TARGET / "clients-go", ".")
+
+
+TOOLS: dict[str, Callable[[], None]] = {
+    "python": partial(python, ""),
+    "python-checkov": partial(python, "checkov", "--no-compile"),
+    # hkdf is one file of Python, and has no wheel.
+    "python-encryption": partial(python, "encryption", "--no-binary", "hkdf"),
+    "python-glue": partial(python, "glue"),
+    "python-install": partial(python, "install"),
+    "python-lint": partial(python, "lint", "--no-compile"),
+    "python-metrics": partial(python, "metrics"),
+    "python-ministack": partial(python, "ministack"),
+    "node-browser": partial(node, "tests/browser"),
+    "node-clients": partial(node, "tests/clients/node"),
+    "node-lint": partial(node, "tests/lint"),
+    "chromium": partial(debian, "chromium", "fonts-inter", "fonts-dejavu-core"),
+    "curl": partial(debian, "curl"),
+    "shellcheck": partial(debian, "shellcheck"),
+    "valgrind": partial(debian, "valgrind"),
+    "go": partial(require, "go"),
+    "go-client": go_client,
+    "rust-client": rust_client,
+    "terraform": terraform,
+}
+
+
+def main(names: list[str]) -> int:
+    LOGS.mkdir(parents=True, exist_ok=True)
+    for name in names:
+        # Two stages that run at the same time may need the same tool.
+        with (LOGS / f"{name}.lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            try:
+                TOOLS[name]()
+            except Missing as missing:
+                print(f"left out: there is no {missing}")
+                return LEFT_OUT
+            except subprocess.CalledProcessError as error:
+                print(f"{name} cannot be installed: {error}")
+                return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
