@@ -46,7 +46,7 @@ def without_program() -> list[Stage]:
     return [
         Stage("fmt", ["cargo fmt --all --check", "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml"], quick=True),
         Stage("python", ["python3 tests/runner/tools.py python"]),
-        Stage("tidy", scripts("tidy", "test_citations tidy", "python3"), quick=True),
+        Stage("tidy", ["python3 -m unittest discover --quiet -s tests/tidy", "python3 tests/tidy/tidy.py"], quick=True),
         Stage("lint", [f"{LINT} python"], tools=["python-lint"], needs=["python"], quick=True),
         Stage("shellcheck", [f"{LINT} shell"], tools=["shellcheck"], quick=True),
         Stage("eslint", [f"{LINT} javascript"], tools=["node-lint"], quick=True),
@@ -63,7 +63,8 @@ def without_program() -> list[Stage]:
         Stage("workflows", ["CGO_ENABLED=0 go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 .github/workflows/*.yml "
                             "infra/release/*.yml"], tools=["go"]),
         # The libraries for others, without the features that the rest of the workspace gives their dependencies.
-        Stage("libraries", [f"cargo check {LIBRARIES}", f"RUSTDOCFLAGS='-D warnings' cargo doc --no-deps {LIBRARIES}"]),
+        Stage("libraries", [f"cargo check {LIBRARIES}", f"RUSTDOCFLAGS='-D warnings' cargo doc --no-deps {LIBRARIES}",
+                            f"cd tests && python3 -m released.surface library {target('doc')}"]),
         # What libFuzzer runs is not linked, which would take a C++ compiler.
         Stage("libfuzzer", [f"cargo metadata --locked --format-version 1 --manifest-path tests/fuzz/libfuzzer_{name}/Cargo.toml >/dev/null"
                             for name in ("formats", "server")],
