@@ -10,8 +10,7 @@ const WORKSPACE: &str = "../..";
 
 fn main() {
     println!("cargo::rerun-if-env-changed=REGISTRAR_COMMIT");
-    let is_wanted =
-        env::var_os("REGISTRAR_COMMIT").is_none() && env::var("OPT_LEVEL").is_ok_and(|level| level != "0");
+    let is_wanted = env::var_os("REGISTRAR_COMMIT").is_none() && env::var("OPT_LEVEL").is_ok_and(|level| level != "0");
     // A source archive may lie inside the checkout of another project.
     if !is_wanted || !Path::new(WORKSPACE).join(".git").exists() {
         return;

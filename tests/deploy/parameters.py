@@ -3,8 +3,9 @@
 import os
 import re
 
-from deploy.stack import on, source
 from samcli.yamlhelper import yaml_parse
+
+from deploy.stack import on, source
 from serve.paths import ROOT
 
 PAGE = ROOT / "docs/reference/stack-parameters.md"
