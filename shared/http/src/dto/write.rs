@@ -1,0 +1,65 @@
+//! Writing an answer as JSON, once and without a tree.
+//!
+//! Most of an answer is a schema text, which has a quote every few bytes. `serde_json` copies the pieces between them one by one,
+//! and that was a sixth of the instructions of a read. Its formatter gets only bytes in one piece, so such texts travel as bytes.
+
+use serde::{Serialize, Serializer};
+use serde_json::ser::Formatter;
+use std::io::{self, Write};
+
+/// The JSON of an answer.
+pub(crate) fn to_json(body: &impl Serialize) -> serde_json::Result<Vec<u8>> {
+    // Most answers fit, and are not copied while they grow.
+    let mut json = Vec::with_capacity(1_024);
+    body.serialize(&mut serde_json::Serializer::with_formatter(&mut json, BytesAsText))?;
+    Ok(json)
+}
+
+/// For `serialize_with`: [`to_json`] writes the member as any other text, but faster.
+pub(super) fn schema_text<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::Error> {
+    let has_controls = text.bytes().min().is_some_and(|lowest| lowest < b' ');
+    if has_controls { serializer.serialize_str(text) } else { serializer.serialize_bytes(text.as_bytes()) }
+}
+
+/// How many backslashes stand before each byte.
+static BACKSLASHES: [u8; 256] = {
+    let mut counts = [0; 256];
+    (counts[b'"' as usize], counts[b'\\' as usize]) = (1, 1);
+    counts
+};
+
+struct BytesAsText;
+
+impl Formatter for BytesAsText {
+    fn write_byte_array<W: Write + ?Sized>(&mut self, writer: &mut W, text: &[u8]) -> io::Result<()> {
+        writer.write_all(b"\"")?;
+        for part in text.chunks(127) {
+            // A byte that needs an escape leaves one backslash standing before it.
+            let (mut escaped, mut end) = ([b'\\'; 256], 0_u8);
+            for &byte in part {
+                end += BACKSLASHES[usize::from(byte)];
+                escaped[usize::from(end)] = byte;
+                end += 1;
+            }
+            writer.write_all(&escaped[..end.into()])?;
+        }
+        writer.write_all(b"\"")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[derive(Serialize)]
+    struct Text<'a>(#[serde(serialize_with = "schema_text")] &'a str);
+
+    #[test]
+    fn a_schema_text_is_written_as_any_text() {
+        for letter in ('\0'..='\u{ff}').chain(['\u{2028}', '\u{1F600}']) {
+            for text in [String::new(), letter.to_string().repeat(300), format!("\"a{letter}\\").repeat(100)] {
+                assert_eq!(to_json(&Text(&text)).unwrap(), serde_json::to_vec(&text).unwrap(), "{letter:?}");
+            }
+        }
+    }
+}
