@@ -15,6 +15,10 @@ pub const MAX_SCHEMA_BYTES: usize = 1 << 20;
 pub const MAX_NAME_BYTES: usize = 1000;
 /// Most values of an example. Every 64 bytes of texts and names count as one more.
 pub const MAX_EXAMPLE_VALUES: usize = 5000;
+/// Most memory of a compiled JSON Schema with its references, without its patterns. It is estimated before the schema is compiled.
+pub const MAX_COMPILED_BYTES: usize = 64 << 20;
+/// Most memory of the compiled patterns of a JSON Schema with its references, all together.
+pub const MAX_PATTERN_BYTES: usize = 64 << 20;
 
 pub(crate) const BYTES_PER_VALUE: usize = 64;
 /// Only the pages that are used take memory.

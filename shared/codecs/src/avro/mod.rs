@@ -8,7 +8,7 @@ mod to_json;
 
 use crate::error::{CodecError, Result};
 use crate::example::fullest;
-use crate::limits::{MAX_DEPTH, check_length, schema_json};
+use crate::limits::{MAX_DEPTH, MAX_SCHEMA_BYTES, check_length, schema_json};
 use apache_avro::Schema;
 use apache_avro::reader::datum::GenericDatumReader;
 use apache_avro::types::Value as Datum;
@@ -18,6 +18,8 @@ use serde_json::Value;
 
 /// Most memory of a decoded message. Its length is no bound, since an array of nulls takes no bytes.
 const MAX_DECODED_BYTES: usize = 16 << 20;
+/// Most bytes of a schema in which each name has its namespace. A long namespace is repeated at each use of a type.
+const MAX_RESOLVED_BYTES: usize = 4 * MAX_SCHEMA_BYTES;
 /// One level of a value may be a union, a name and a record.
 const TYPES_PER_LEVEL: usize = 3;
 
@@ -30,6 +32,11 @@ pub(crate) struct AvroCodec {
 impl AvroCodec {
     /// Reads a schema that has its references inlined, and only full names.
     pub(crate) fn new(resolved: &str) -> Result<Self> {
+        if resolved.len() > MAX_RESOLVED_BYTES {
+            return Err(CodecError::of_schema(format_args!(
+                "with full names it has more than {MAX_RESOLVED_BYTES} bytes"
+            )));
+        }
         max_allocation_bytes(MAX_DECODED_BYTES);
         max_decode_recursion_depth(TYPES_PER_LEVEL * (MAX_DEPTH + 2));
         Ok(Self { schema: schema::parse(resolved)?.into(), resolved: resolved.to_owned() })

@@ -17,16 +17,18 @@ thread_local! {
     /// Not in the view, because the library also makes views from nothing but a name.
     static STEPS_LEFT: Cell<usize> = const { Cell::new(0) };
     static ERROR_BYTES: Cell<usize> = const { Cell::new(0) };
+    static NAME_WEIGHT: Cell<usize> = const { Cell::new(1) };
 }
 
 /// The payload of the unwinding.
 struct Exhausted;
 
 /// Returns the result of `check`; `None` if it needs more steps or stack. Each error that it makes counts as a text of
-/// `error_bytes`. Call this on the deep stack.
-pub(super) fn within<T>(steps: usize, error_bytes: usize, check: impl FnOnce() -> T) -> Option<T> {
+/// `error_bytes`, and each byte of the name of a member counts `name_weight` times. Call this on the deep stack.
+pub(super) fn within<T>(steps: usize, error_bytes: usize, name_weight: usize, check: impl FnOnce() -> T) -> Option<T> {
     STEPS_LEFT.set(steps);
     ERROR_BYTES.set(error_bytes);
+    NAME_WEIGHT.set(name_weight);
     match catch_unwind(AssertUnwindSafe(check)) {
         Err(panic) if !panic.is::<Exhausted>() => resume_unwind(panic),
         result => result.ok(),
@@ -34,7 +36,7 @@ pub(super) fn within<T>(steps: usize, error_bytes: usize, check: impl FnOnce() -
 }
 
 /// Takes a step over so many bytes of text.
-fn step(bytes: usize) {
+pub(super) fn step(bytes: usize) {
     let has_stack = stacker::remaining_stack().is_none_or(|left| left > STACK_BYTES - CHECK_STACK_BYTES);
     match STEPS_LEFT.get().checked_sub(1 + bytes / BYTES_PER_VALUE) {
         Some(left) if has_stack => STEPS_LEFT.set(left),
@@ -140,7 +142,8 @@ impl<'a> Object<'a, MeteredJson> for Metered<&'a Map<String, Value>> {
     }
 
     fn members(&self) -> Self::MembersIter {
-        Box::new(self.0.iter().inspect(|(name, _)| step(name.len())).map(|(name, value)| (&**name, Metered(value))))
+        let members = self.0.iter().inspect(|(name, _)| step(name.len().saturating_mul(NAME_WEIGHT.get())));
+        Box::new(members.map(|(name, value)| (&**name, Metered(value))))
     }
 }
 

@@ -1,14 +1,18 @@
 //! JSON Schema: the message is the JSON text, and `jsonschema` checks it in both directions.
 
 mod example;
+mod expansion;
 mod metered;
+mod pattern;
 
 use crate::error::{CodecError, Result};
 use crate::limits::{Tally, check_length, children, on_deep_stack, schema_json};
-use jsonschema::{Draft, PatternOptions, Retrieve, Uri, ValidationError, Validator};
+use jsonschema::{Draft, PatternOptions, Registry, RegistryBuilder, Retrieve, Uri, ValidationError, Validator};
 use metered::{Metered, MeteredJson};
+use pattern::Patterns;
 use registrar_formats::{NamedText, json_extent};
 use serde_json::Value;
+use std::sync::{Mutex, PoisonError};
 
 /// Most steps of a check.
 const CHECK_STEPS: usize = 10_000_000;
@@ -25,6 +29,8 @@ pub(crate) struct JsonCodec {
     validator: Option<Box<Validator<MeteredJson>>>,
     /// About the memory of the schema as JSON.
     schema_bytes: usize,
+    /// How often a byte of a name counts in a check, since `patternProperties` may be searched in it.
+    name_weight: usize,
     /// The sources of an example: the validator does not show its schema.
     text: String,
     references: Vec<NamedText>,
@@ -38,16 +44,23 @@ impl JsonCodec {
             return Err(CodecError::of_schema(format_args!("it has more than {MAX_SCHEMA_VALUES} values")));
         }
         let schema = document(text)?;
+        expansion::check(&registry(&schema, references)?, BASE)?;
+        let patterns = patterns(&schema, references).map_err(CodecError::of_schema)?;
+        let (name_weight, patterns) = (1 + patterns.name_states / 2, Mutex::new(patterns));
         let options = jsonschema::options_for::<MeteredJson>()
             .with_draft(Draft::Draft7.detect(&schema))
             .with_base_uri(BASE)
             .with_retriever(References(references.to_vec()))
             .should_validate_formats(false)
+            .with_keyword("pattern", move |_, pattern, _| {
+                let keyword = patterns.lock().unwrap_or_else(PoisonError::into_inner).keyword(pattern);
+                Ok(Box::new(keyword.map_err(|error| ValidationError::custom(error.to_string()))?))
+            })
             // The other engine backtracks, so a message could take any time.
-            .with_pattern_options(PatternOptions::regex());
+            .with_pattern_options(PatternOptions::regex().dfa_size_limit(pattern::DFA_BYTES));
         let validator = Some(options.build(&schema).map_err(CodecError::of_schema)?.into());
         let schema_bytes = values * size_of::<Value>() + texts.map(str::len).sum::<usize>();
-        Ok(Self { validator, schema_bytes, text: text.to_owned(), references: references.to_vec() })
+        Ok(Self { validator, schema_bytes, name_weight, text: text.to_owned(), references: references.to_vec() })
     }
 
     pub(crate) fn encode(&self, value: &Value) -> Result<Vec<u8>> {
@@ -70,13 +83,13 @@ impl JsonCodec {
         let too_long =
             || CodecError::new(format_args!("the check nests too deeply, or takes more than {CHECK_STEPS} steps"));
         let fits = || self.validator.as_ref().is_some_and(|validator| validator.is_valid(Metered(value)));
-        if metered::within(CHECK_STEPS, 0, fits).ok_or_else(too_long)? {
+        if metered::within(CHECK_STEPS, 0, self.name_weight, fits).ok_or_else(too_long)? {
             return Ok(());
         }
         // The library keeps the errors of all branches of an `anyOf`, each with its path and a part of the schema.
         let error_bytes = BARE_ERROR_BYTES + longest_path(value) + self.schema_bytes;
         let first_error = || self.validator.as_ref()?.validate(Metered(value)).err();
-        let found = metered::within(EXPLANATION_STEPS, error_bytes, first_error).flatten();
+        let found = metered::within(EXPLANATION_STEPS, error_bytes, self.name_weight, first_error).flatten();
         let unexplained =
             || CodecError::new("the value does not fit the schema; finding the place takes too many steps");
         Err(found.as_ref().map_or_else(unexplained, explained))
@@ -98,6 +111,23 @@ fn document(text: &str) -> Result<Value> {
         members.remove("$schema");
     }
     Ok(schema)
+}
+
+/// Returns the schema at [`BASE`], with the documents that it refers to.
+fn registry<'a>(schema: &'a Value, references: &[NamedText]) -> Result<Registry<'a>> {
+    let builder = Registry::new().draft(Draft::Draft7.detect(schema)).retriever(References(references.to_vec()));
+    builder.add(BASE, schema).and_then(RegistryBuilder::prepare).map_err(CodecError::of_schema)
+}
+
+/// Returns the budget of the patterns, from which those for names are paid.
+fn patterns(schema: &Value, references: &[NamedText]) -> Result<Patterns> {
+    let mut patterns = Patterns::new();
+    patterns.admit_names(schema)?;
+    // A reference that cannot be read is refused when a `$ref` leads to it.
+    for json in references.iter().filter_map(|reference| document(&reference.text).ok()) {
+        patterns.admit_names(&json)?;
+    }
+    Ok(patterns)
 }
 
 /// Returns the length of the longest path into a value.

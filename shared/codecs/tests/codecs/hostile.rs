@@ -4,7 +4,7 @@ use crate::{assert_refused, codec, decode};
 use prost_reflect::prost::encode_length_delimiter;
 use registrar_codecs::SchemaType::{Avro, Json, Protobuf};
 use registrar_codecs::limits::{MAX_DEPTH, MAX_MESSAGE_BYTES, MAX_VALUES};
-use registrar_codecs::{Codec, SchemaType, hex};
+use registrar_codecs::{Codec, NamedText, SchemaType, hex};
 use serde_json::{Value, json};
 
 const LIST: &str = r#"{"type":"record","name":"L","fields":[{"name":"next","type":["null","L"]}]}"#;
@@ -95,6 +95,39 @@ fn long_and_branching_chains_of_references_end() {
             assert_refused(codec.encode(&nested(levels, json!(1), |inner| Value::Array(vec![inner])), None), expected);
         }
     });
+}
+
+#[test]
+fn a_long_name_that_counts_for_many_parts_is_refused() {
+    let inner: Value = (0..5000).map(|number| (format!("p{number}"), json!({"type": "string"}))).collect();
+    let schema = json!({"properties": {"k".repeat(100_000): {"properties": inner}}});
+    assert_refused(Codec::new(Json, &schema.to_string(), &[]), "once it is compiled");
+    let fields: Value = (0..5000).map(|number| json!({"name": format!("f{number}"), "type": ["null", "R"]})).collect();
+    let schema = json!({"type": "record", "name": "R", "namespace": "n".repeat(990), "fields": fields});
+    assert_refused(Codec::new(Avro, &schema.to_string(), &[]), "with full names it has more than");
+}
+
+#[test]
+fn diamonds_and_circles_of_documents_are_compiled_or_refused() {
+    let uses = |names: &[String]| {
+        let properties: Value = names.iter().map(|name| (name, json!({"$ref": name}))).collect();
+        json!({"type": "object", "properties": properties}).to_string()
+    };
+    let level = |number: usize| ["a", "b"].map(|side| format!("{side}{number}"));
+    let diamonds = |levels: usize| {
+        let text = |number| if number == levels { uses(&[]) } else { uses(&level(number + 1)) };
+        let named = |number| level(number).map(|name| NamedText { name, text: text(number) });
+        Codec::new(Json, &uses(&level(0)), &(0..=levels).rev().flat_map(named).collect::<Vec<_>>())
+    };
+    assert_refused(diamonds(8).unwrap().encode(&json!({"a0": {"b1": 1}}), None), "at /a0/b1");
+    assert_refused(diamonds(30), "once it is compiled");
+    let circle = |count: usize| {
+        let names: Vec<_> = (0..count).map(|number| format!("d{number}")).collect();
+        let documents: Vec<_> = names.iter().map(|name| NamedText { name: name.clone(), text: uses(&names) }).collect();
+        Codec::new(Json, &uses(&names), &documents)
+    };
+    assert!(circle(4).is_ok());
+    assert_refused(circle(20), "once it is compiled");
 }
 
 #[test]

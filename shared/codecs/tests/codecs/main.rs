@@ -4,6 +4,7 @@
 mod examples;
 mod hostile;
 mod inference;
+mod patterns;
 mod values;
 
 use registrar_codecs::{Codec, CodecError, Frame, SchemaType};

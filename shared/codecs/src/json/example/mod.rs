@@ -6,10 +6,9 @@ mod scalars;
 mod walk;
 
 use super::metered::{self, Metered};
-use super::{BARE_ERROR_BYTES, BASE, JsonCodec, References, document, explained, longest_path};
+use super::{BARE_ERROR_BYTES, JsonCodec, document, explained, longest_path, registry};
 use crate::error::{CodecError, Result};
 use crate::example::{Budget, fullest};
-use jsonschema::{Draft, Registry};
 use keywords::Subschema;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
@@ -26,10 +25,7 @@ impl JsonCodec {
     /// Returns the fullest example that `accept` takes.
     pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
         let schema = document(&self.text)?;
-        let draft = Draft::Draft7.detect(&schema);
-        let builder = Registry::new().draft(draft).retriever(References(self.references.clone()));
-        let registry = builder.add(BASE, &schema).and_then(jsonschema::RegistryBuilder::prepare);
-        let registry = registry.map_err(CodecError::of_schema)?;
+        let registry = registry(&schema, &self.references)?;
         let root = Subschema::root(&registry)?;
         fullest(|budget| accept(self.search(&root, budget)?))
     }
@@ -68,10 +64,14 @@ impl JsonCodec {
         };
         let fits = || self.validator.as_ref().is_some_and(|validator| validator.is_valid(Metered(value)));
         let error_bytes = BARE_ERROR_BYTES + longest_path(value) + self.schema_bytes;
-        metered::within(PROPOSAL_STEPS, 0, fits)
-            .and_then(
-                |fits| if fits { Some(BTreeMap::new()) } else { metered::within(PROPOSAL_STEPS, error_bytes, errors) },
-            )
+        metered::within(PROPOSAL_STEPS, 0, self.name_weight, fits)
+            .and_then(|fits| {
+                if fits {
+                    Some(BTreeMap::new())
+                } else {
+                    metered::within(PROPOSAL_STEPS, error_bytes, self.name_weight, errors)
+                }
+            })
             .ok_or_else(|| {
                 CodecError::new(format_args!("a check nests too deeply, or takes more than {PROPOSAL_STEPS} steps"))
             })

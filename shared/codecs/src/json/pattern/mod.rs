@@ -1,0 +1,149 @@
+//! The patterns of a schema and its references, which share one budget of memory.
+//!
+//! The keyword `pattern` is checked here. `patternProperties` is left to `jsonschema`, since other keywords depend on its
+//! matches, so its patterns pay in advance for what that library may take.
+
+mod automaton;
+
+use super::metered::{Metered, MeteredJson};
+use crate::error::{CodecError, Result};
+use crate::limits::{MAX_PATTERN_BYTES, children};
+use automaton::Automaton;
+use jsonschema::json::Node;
+use jsonschema::{Keyword, ValidationError};
+use regex_automata::nfa::thompson::NFA;
+use regex_syntax::hir::Hir;
+use serde_json::Value;
+use std::collections::HashMap;
+use std::sync::Arc;
+
+/// The limit of each of the two lazy DFAs of a pattern for names.
+pub(super) const DFA_BYTES: usize = 32 << 10;
+/// The limit that the `regex` crate has for the memory of a search by backtracking.
+const BACKTRACKING_BYTES: usize = 256 << 10;
+/// The `regex` crate also builds a reversed NFA, which is up to three times as large.
+const COPIES_OF_NFA: usize = 5;
+/// What the parser may take for a byte of a pattern, and for an escape such as `\p{L}`.
+const PARSED_BYTE: usize = 128;
+const PARSED_ESCAPE: usize = 8 << 10;
+/// The parser frees its memory, so only this part of it stays counted. That bounds the time of all patterns.
+const KEPT_OF_PARSING: usize = 16;
+/// Ignoring the case of a class takes as long as building so many bytes.
+const FOLDED_CLASS: usize = 64 << 10;
+
+pub(super) struct Patterns {
+    left: usize,
+    of_texts: HashMap<String, Arc<Automaton>>,
+    /// The states of each pattern for names.
+    of_names: HashMap<String, usize>,
+    /// The most states that one `patternProperties` may visit for a byte of a name.
+    pub(super) name_states: usize,
+}
+
+impl Patterns {
+    pub(super) fn new() -> Self {
+        Self { left: MAX_PATTERN_BYTES, of_texts: HashMap::new(), of_names: HashMap::new(), name_states: 0 }
+    }
+
+    /// Returns the check of the keyword `pattern`.
+    pub(super) fn keyword(&mut self, pattern: &Value) -> Result<TextPattern> {
+        let text = pattern.as_str().ok_or_else(|| CodecError::new("a pattern is not a string"))?;
+        if let Some(known) = self.of_texts.get(text) {
+            return Ok(TextPattern { text: text.to_owned(), automaton: Arc::clone(known) });
+        }
+        let unusable = || CodecError::new(format_args!("a pattern is invalid, or needs backtracking: \"{text}\""));
+        let parsed = self.parsed(text)?.ok_or_else(unusable)?;
+        let automaton = Arc::new(self.automaton(&parsed)?);
+        self.of_texts.insert(text.to_owned(), Arc::clone(&automaton));
+        Ok(TextPattern { text: text.to_owned(), automaton })
+    }
+
+    /// Pays for each `patternProperties` of a document. A `$ref` can make a schema of any object, so all are looked at.
+    pub(super) fn admit_names(&mut self, json: &Value) -> Result<()> {
+        let patterns = json.get("patternProperties").and_then(Value::as_object).into_iter().flatten();
+        let states = patterns.map(|(text, _)| self.for_names(text)).sum::<Result<usize>>()?;
+        self.name_states = self.name_states.max(states);
+        children(json).try_for_each(|child| self.admit_names(child))
+    }
+
+    /// Returns the states of the pattern. An invalid one has none: the library refuses it if the schema uses it.
+    fn for_names(&mut self, text: &str) -> Result<usize> {
+        if let Some(&states) = self.of_names.get(text) {
+            return Ok(states);
+        }
+        let Some(parsed) = self.parsed(text)? else { return Ok(0) };
+        let states = self.automaton(&parsed)?.size();
+        // The library compares a name with a literal pattern directly.
+        let states = if jsonschema_regex::analyze_pattern(text).is_some() {
+            1
+        } else {
+            self.in_library(&parsed).map(|()| states)?
+        };
+        self.of_names.insert(text.to_owned(), states);
+        Ok(states)
+    }
+
+    fn in_library(&mut self, parsed: &Hir) -> Result<()> {
+        let limit = NFA::config().nfa_size_limit(Some(self.left / COPIES_OF_NFA));
+        let nfa = NFA::compiler().configure(limit).build_from_hir(parsed).map_err(|_| too_large())?;
+        // A search has a place for both ends of each group in each state, twice. With groups there may be a one-pass DFA.
+        let groups = nfa.group_info().all_group_len();
+        let per_state = 4 * size_of::<usize>() * groups + if groups > 1 { 512 } else { 0 };
+        let searching = nfa.states().len().saturating_mul(per_state);
+        self.spend(searching)?;
+        self.spend(COPIES_OF_NFA * nfa.memory_usage() + 2 * DFA_BYTES + BACKTRACKING_BYTES)
+    }
+
+    /// Reads a pattern as `jsonschema` does; `None` if it is invalid, or has look-around or back references.
+    fn parsed(&mut self, text: &str) -> Result<Option<Hir>> {
+        let count = |parts: &[&str]| parts.iter().map(|part| text.matches(part).count()).sum::<usize>();
+        let parsing = text.len() * PARSED_BYTE + count(&["\\"]) * PARSED_ESCAPE;
+        if parsing > self.left {
+            return Err(too_large());
+        }
+        // The translation starts again at each of these escapes.
+        let restarts = count(&["\\c", "\\0", "\\b"]).saturating_mul(text.len());
+        let folding = if may_ignore_case(text) { count(&["[", "\\p", "\\P"]) * FOLDED_CLASS } else { 0 };
+        [parsing / KEPT_OF_PARSING, restarts, folding].into_iter().try_for_each(|bytes| self.spend(bytes))?;
+        Ok(jsonschema_regex::to_rust_regex(text).ok().and_then(|translated| regex_syntax::parse(&translated).ok()))
+    }
+
+    fn automaton(&mut self, parsed: &Hir) -> Result<Automaton> {
+        let automaton = Automaton::new(parsed, self.left).ok_or_else(too_large)?;
+        self.spend(automaton.bytes)?;
+        Ok(automaton)
+    }
+
+    fn spend(&mut self, bytes: usize) -> Result<()> {
+        self.left = self.left.checked_sub(bytes).ok_or_else(too_large)?;
+        Ok(())
+    }
+}
+
+fn may_ignore_case(pattern: &str) -> bool {
+    let has_flag = |group: &str| group.chars().take_while(char::is_ascii_alphabetic).any(|flag| flag == 'i');
+    pattern.split("(?").skip(1).any(has_flag)
+}
+
+fn too_large() -> CodecError {
+    CodecError::new(format_args!("its patterns need more than {MAX_PATTERN_BYTES} bytes in all"))
+}
+
+/// The keyword `pattern`.
+pub(super) struct TextPattern {
+    text: String,
+    automaton: Arc<Automaton>,
+}
+
+impl<'i> Keyword<'i, MeteredJson> for TextPattern {
+    fn validate(&self, instance: Metered<&'i Value>) -> std::result::Result<(), ValidationError<'i>> {
+        if self.is_valid(instance) {
+            return Ok(());
+        }
+        Err(ValidationError::custom(format!("value does not match \"{}\"", self.text)))
+    }
+
+    fn is_valid(&self, instance: Metered<&'i Value>) -> bool {
+        instance.as_string().is_none_or(|text| self.automaton.is_in(&text))
+    }
+}
