@@ -70,6 +70,11 @@ impl Address {
         self.with_some("context", (!context.is_default()).then(|| context.as_str()))
     }
 
+    /// Whether it has at most so many bytes. A long one is not escaped to find that out.
+    pub(crate) fn fits(&self, bytes: usize) -> bool {
+        self.query.iter().all(|(_, value)| value.len() <= bytes) && self.to_string().len() <= bytes
+    }
+
     pub(crate) fn of_version(self, subject: &Subject, version: u32) -> Self {
         self.with("subject", subject).with("version", version)
     }

@@ -3,13 +3,17 @@
 use crate::api::Api;
 use crate::api::answers::{StoredVersion, Summary};
 use crate::error::PageError;
+use crate::html::cut;
 use registrar_formats::review::{Direction, field_at, remedy};
 use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
-use registrar_formats::{Budget, Schema, Strictness, compatibility_within};
+use registrar_formats::{Budget, Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, Schema, compatibility_within};
 use registrar_model::{Level, Metadata, Policy};
+use std::collections::HashMap;
 
 /// Most versions that one comparison reads. Each is a call, and a schema to parse.
 const MOST_READ: usize = 100;
+/// Most obstacles that are described in one direction. A page repeats them for each level.
+const MOST_DESCRIBED: usize = 100;
 
 /// The members of a configuration that decide a verdict, besides its level.
 #[derive(Clone, Copy)]
@@ -29,10 +33,19 @@ pub(crate) struct Question<'a> {
     pub(crate) rules: CheckRules<'a>,
 }
 
-/// A reason why one schema cannot read what the other wrote.
-pub(crate) struct Obstacle {
+/// The obstacles in one direction against one version. There is at least one.
+pub(crate) struct Obstacles {
     pub(crate) against: u32,
     pub(crate) direction: Direction,
+    pub(crate) first: Vec<Obstacle>,
+    /// With those that are not described.
+    pub(crate) count: usize,
+    /// Whether the comparison has stopped counting.
+    pub(crate) may_be_more: bool,
+}
+
+/// A reason why one schema cannot read what the other wrote.
+pub(crate) struct Obstacle {
     pub(crate) kind: &'static str,
     /// The field, or else the path.
     pub(crate) place: String,
@@ -53,7 +66,7 @@ pub(crate) enum Skip {
 pub(crate) enum Verdict<'a> {
     Compatible,
     /// Without obstacles if only reserved fields are the reason.
-    Incompatible(Vec<&'a Obstacle>),
+    Incompatible(Vec<&'a Obstacles>),
     /// No obstacle was found, but not all versions were compared, for this reason.
     Undecided(&'a str),
 }
@@ -67,7 +80,7 @@ pub(crate) struct Comparison {
     /// The registry's messages about reserved fields. They hold for NONE, too.
     pub(crate) reserved: Vec<String>,
     /// In each direction, those of the newest version that has any.
-    obstacles: Vec<Obstacle>,
+    obstacles: Vec<Obstacles>,
     /// Why the comparison ended before it had a verdict.
     cut: Option<String>,
 }
@@ -79,13 +92,14 @@ impl Comparison {
         api.visit.admit(usize::MAX).await;
         let (mut comparison, mut budget) = (Self::default(), Budget::new(api.visit.settings().max_check_steps));
         let (mut read, mut newest_metadata) = (0, None);
+        let unread = Unread::of(summary, level);
         let below = summary.versions.iter().rev().copied().filter(|other| *other < follows);
         for version in std::iter::once(follows).chain(below) {
             let open = comparison.open_directions(level);
             if open.is_empty() {
                 break;
             }
-            if let Some(skip) = skip_for_state(summary, version, level) {
+            if let Some(skip) = unread.skip(version) {
                 comparison.skipped.push((version, skip));
                 continue;
             }
@@ -119,7 +133,7 @@ impl Comparison {
         [Direction::Backward, Direction::Forward].into_iter().filter(is_open).collect()
     }
 
-    fn add(&mut self, version: u32, found: Result<Vec<Obstacle>, PageError>) -> Result<(), PageError> {
+    fn add(&mut self, version: u32, found: Result<Vec<Obstacles>, PageError>) -> Result<(), PageError> {
         match found {
             Ok(found) => {
                 self.obstacles.extend(found);
@@ -132,7 +146,7 @@ impl Comparison {
     }
 
     pub(crate) fn verdict(&self, level: Level) -> Verdict<'_> {
-        let counts = |obstacle: &&Obstacle| match obstacle.direction {
+        let counts = |obstacle: &&Obstacles| match obstacle.direction {
             Direction::Backward => level.checks_backward(),
             Direction::Forward => level.checks_forward(),
         };
@@ -145,11 +159,19 @@ impl Comparison {
     }
 }
 
-fn skip_for_state(summary: &Summary, version: u32, level: Level) -> Option<Skip> {
-    if summary.deleted_versions.contains(&version) {
-        return Some(Skip::Deleted);
+/// The versions that a level passes over because of their state.
+struct Unread(HashMap<u32, Skip>);
+
+impl Unread {
+    fn of(summary: &Summary, level: Level) -> Self {
+        let disabled = summary.disabled_versions.iter().filter(|_| !regards_disabled(level));
+        let deleted = summary.deleted_versions.iter().map(|&version| (version, Skip::Deleted));
+        Self(disabled.map(|&version| (version, Skip::Disabled)).chain(deleted).collect())
     }
-    (!regards_disabled(level) && summary.disabled_versions.contains(&version)).then_some(Skip::Disabled)
+
+    fn skip(&self, version: u32) -> Option<Skip> {
+        self.0.get(&version).copied()
+    }
 }
 
 async fn obstacles(
@@ -159,21 +181,20 @@ async fn obstacles(
     stored: &StoredVersion,
     directions: &[Direction],
     policy: Policy,
-) -> Result<Vec<Obstacle>, PageError> {
+) -> Result<Vec<Obstacles>, PageError> {
     let against = stored.version;
     if stored.content.schema_type != new.schema_type() {
-        let other_language = |&direction| Obstacle {
-            against,
-            direction,
+        let other_language = || Obstacle {
             kind: "SCHEMA_TYPE_CHANGED",
             place: "/".to_owned(),
             description: "The versions have different languages".to_owned(),
             remedy: Some("Use a new subject for the other language.".to_owned()),
         };
-        return Ok(directions.iter().map(other_language).collect());
+        let only =
+            |&direction| Obstacles { against, direction, first: vec![other_language()], count: 1, may_be_more: false };
+        return Ok(directions.iter().map(only).collect());
     }
-    budget.spend_reading(stored.content.schema.len()).map_err(PageError::unfit)?;
-    let old = api.parsed(stored.subject.context(), &stored.content, Strictness::Existing).await?;
+    let old = api.parsed_within(budget, stored).await?;
     let mut found = Vec::new();
     for &direction in directions {
         let ((reader, reader_role), (writer, writer_role)) = match direction {
@@ -181,13 +202,20 @@ async fn obstacles(
             Direction::Forward => ((&old, "old"), (new, "new")),
         };
         let differences = compatibility_within(budget, policy, api.visit.settings().protobuf_rules, reader, writer);
-        found.extend(differences.map_err(PageError::unfit)?.iter().map(|difference| Obstacle {
+        let differences = differences.map_err(PageError::unfit)?;
+        let described = |difference: &Difference| Obstacle {
+            kind: difference.kind.name(),
+            place: cut::line(field_at(reader, &difference.path).as_deref().unwrap_or(&difference.path)).into(),
+            description: cut::line(&difference.description(reader_role, writer_role)).into(),
+            remedy: remedy(difference, direction).map(|text| cut::line(&text).into()),
+        };
+        let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
+        found.extend((!differences.is_empty()).then(|| Obstacles {
             against,
             direction,
-            kind: difference.kind.name(),
-            place: field_at(reader, &difference.path).unwrap_or_else(|| difference.path.clone()),
-            description: difference.description(reader_role, writer_role),
-            remedy: remedy(difference, direction),
+            first: differences.iter().take(MOST_DESCRIBED).map(described).collect(),
+            count: differences.len(),
+            may_be_more: differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES,
         }));
     }
     Ok(found)

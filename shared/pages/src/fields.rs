@@ -14,6 +14,21 @@ const MAX_FIELDS: usize = 200;
 /// The fields that links repeat, each with the most bytes that a valid value has. A longer one could blow up a page.
 const NAMES: [(&str, usize); 3] =
     [("context", MAX_NAME_BYTES + 2), ("subject", 2 * MAX_NAME_BYTES + 2), ("scope", 2 * MAX_NAME_BYTES + 2)];
+/// The fields of text areas and files, which only the limit of a body bounds.
+const TEXTS: [&str; 10] = [
+    "schema",
+    "file",
+    "references",
+    "metadata",
+    "ruleSet",
+    "message",
+    "defaultMetadata",
+    "overrideMetadata",
+    "defaultRuleSet",
+    "overrideRuleSet",
+];
+/// Most bytes of any other field. Forms and links repeat them.
+pub(crate) const MAX_LINE_FIELD_BYTES: usize = 32 << 10;
 
 /// Names and values, in the order sent. A file is a field with its text, and a field `filename`.
 #[derive(Debug, Default)]
@@ -53,7 +68,8 @@ impl Fields {
         if self.0.len() == MAX_FIELDS {
             return Err(PageError::invalid(format!("The request has more than {MAX_FIELDS} fields.")));
         }
-        if let Some((_, most)) = NAMES.iter().find(|(known, most)| *known == name && value.len() > *most) {
+        let most = NAMES.iter().find(|(known, _)| *known == name).map_or(MAX_LINE_FIELD_BYTES, |(_, most)| *most);
+        if value.len() > most && !TEXTS.contains(&name) {
             return Err(PageError::invalid(format!("'{name}' has more than {most} bytes.")));
         }
         self.0.push((name.to_owned(), value.replace("\r\n", "\n")));

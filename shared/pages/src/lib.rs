@@ -7,6 +7,7 @@
 //!
 //! 1. Name it in `PageName` (`address.rs`). Its address is `/ui/NAME`, and all else is in the query.
 //! 2. Write its file in `pages/`: `show` answers GET, `change` answers POST. `html/` has the parts that pages share.
+//!    A text or list whose length depends on data takes its bytes from `Page::room`, by `html/code.rs` or `html/cut.rs`.
 //! 3. Add both to `router.rs`, which has checked session, origin and token before it calls them.
 //! 4. Add its address to `tests/browser/tour.js`, which checks every page and makes its picture.
 
@@ -21,6 +22,7 @@ mod outline;
 mod page;
 mod pages;
 mod response;
+mod room;
 mod router;
 mod session;
 mod site;

@@ -4,6 +4,7 @@ use crate::address::{Address, PageName};
 use crate::api::Api;
 use crate::error::PageError;
 use crate::fields::Fields;
+use crate::room::Room;
 use crate::session::Signer;
 use crate::site::Site;
 use crate::{html, response};
@@ -31,6 +32,7 @@ pub(crate) struct Page<'a> {
     pub(crate) token: String,
     /// The query of GET, or the form of POST.
     pub(crate) fields: Fields,
+    pub(crate) room: Room,
 }
 
 impl Page<'_> {

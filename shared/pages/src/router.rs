@@ -5,6 +5,7 @@ use crate::api::Api;
 use crate::error::PageError;
 use crate::fields::Fields;
 use crate::page::{Answer, Page};
+use crate::room::{MAX_PAGE_BYTES, Room};
 use crate::session::{Cookie, Session, Signer};
 use crate::site::Site;
 use crate::{assets, html, pages, response};
@@ -15,7 +16,15 @@ use http::{HeaderValue, Method, Response, StatusCode};
 use registrar_http::{Visit, Visitor};
 
 pub(crate) async fn answer(visit: Visit<'_>, body: Bytes) -> Response<Bytes> {
-    routed(&visit, body).await.unwrap_or_else(|error| refusal(&visit, &error))
+    routed(&visit, body).await.and_then(within_limit).unwrap_or_else(|error| refusal(&visit, &error))
+}
+
+/// The last guard, for a page whose parts have not kept to its room.
+fn within_limit(response: Response<Bytes>) -> Answer {
+    if response.body().len() > MAX_PAGE_BYTES {
+        return Err(PageError::unfit(format!("This page would have more than {MAX_PAGE_BYTES} bytes. Use the API.")));
+    }
+    Ok(response)
 }
 
 pub(crate) async fn visitor(visit: Visit<'_>) -> Visitor {
@@ -105,7 +114,7 @@ async fn in_session(
         Err(answer) => return Err(PageError::of(&answer)),
     };
     let (api, token) = (Api::new(visit, &session.visitor), signer.token(session));
-    let page = Page { name, visit, site, signer, api, standing, token, fields };
+    let page = Page { name, visit, site, signer, api, standing, token, fields, room: Room::of(visit) };
     let is_post = visit.request().method == Method::POST;
     let is_door = matches!(name, PageName::SignIn | PageName::SignOut | PageName::Authorize | PageName::Callback);
     let answer = if page.standing.is_none() && !is_door {
@@ -155,4 +164,16 @@ fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, Answer
         (PageName::Callback, false) => pages::issuer::callback(page).boxed(),
         _ => return None,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{MAX_PAGE_BYTES, Response, within_limit};
+
+    #[test]
+    fn a_page_over_the_limit_is_refused() {
+        let status =
+            |bytes| within_limit(Response::new(vec![b' '; bytes].into())).err().map(|error| error.status.as_u16());
+        assert_eq!([status(MAX_PAGE_BYTES), status(MAX_PAGE_BYTES + 1)], [None, Some(422)]);
+    }
 }

@@ -20,27 +20,87 @@ pub struct Change {
     pub new: Option<String>,
 }
 
-/// Returns the changes from `old` to `new`.
+/// The first changes between two outlines.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FirstChanges {
+    /// In the order of [`changes`].
+    pub changes: Vec<Change>,
+    /// The number of all changes, these included.
+    pub count: usize,
+}
+
+/// Returns the changes from `old` to `new`. Each repeats its path, so together they can be far longer than both schemas.
 pub fn changes(old: &Outline, new: &Outline) -> Vec<Change> {
+    first_changes(old, new, usize::MAX).changes
+}
+
+/// As [`changes`], until they take `bytes` of memory. The others are only counted.
+pub fn first_changes(old: &Outline, new: &Outline, bytes: usize) -> FirstChanges {
     let types = pairing::types(old, new);
-    let mut found = Vec::new();
+    let mut found = Found { first: FirstChanges { changes: Vec::new(), count: 0 }, left: bytes };
     for (before, after) in types.kept {
-        found.extend(aspects(&after.head.name, &before.head, &after.head));
+        let name = || after.head.name.clone();
+        found.aspects(&name, &before.head, &after.head);
         let fields = pairing::fields(before, after);
-        found.extend(fields.kept.iter().flat_map(|(old, new)| aspects(&after.path_of(new), old, new)));
-        found.extend(fields.removed.iter().map(|field| whole(after.path_of(field), Some(field), None)));
-        found.extend(fields.added.iter().map(|field| whole(after.path_of(field), None, Some(field))));
+        for (old, new) in fields.kept {
+            found.aspects(&|| after.path_of(new), old, new);
+        }
+        for field in fields.removed {
+            found.add(|| whole(after.path_of(field), Some(field), None));
+        }
+        for field in fields.added {
+            found.add(|| whole(after.path_of(field), None, Some(field)));
+        }
         // Only Avro writes by position.
         if new.schema_type == SchemaType::Avro {
-            found.extend(aspect(&after.head.name, "order", Some(order(before, after)), Some(order(after, before))));
+            found.aspect(&name, "order", Some(order(before, after)), Some(order(after, before)));
         }
     }
-    found.extend(types.removed.iter().map(|one| whole(one.head.name.clone(), Some(&one.head), None)));
-    for one in types.added {
-        found.push(whole(one.head.name.clone(), None, Some(&one.head)));
-        found.extend(one.fields.iter().map(|field| whole(one.path_of(field), None, Some(field))));
+    for one in types.removed {
+        found.add(|| whole(one.head.name.clone(), Some(&one.head), None));
     }
-    found
+    for one in types.added {
+        found.add(|| whole(one.head.name.clone(), None, Some(&one.head)));
+        for field in &one.fields {
+            found.add(|| whole(one.path_of(field), None, Some(field)));
+        }
+    }
+    found.first
+}
+
+struct Found {
+    first: FirstChanges,
+    left: usize,
+}
+
+impl Found {
+    fn add(&mut self, change: impl FnOnce() -> Change) {
+        self.first.count += 1;
+        if self.left > 0 {
+            let change = change();
+            let texts: usize = [&change.aspect, &change.old, &change.new].into_iter().flatten().map(String::len).sum();
+            self.left = self.left.saturating_sub(size_of::<Change>() + change.path.len() + texts);
+            self.first.changes.push(change);
+        }
+    }
+
+    fn aspects(&mut self, path: &dyn Fn() -> String, old: &Declaration, new: &Declaration) {
+        let mut compare =
+            |name, value: &dyn Fn(&Declaration) -> Option<String>| self.aspect(path, name, value(old), value(new));
+        compare("name", &|one| Some(one.name.clone()));
+        compare("number", &|one| one.number.map(|number| number.to_string()));
+        compare("type", &|one| Some(one.kind.clone()));
+        compare("aliases", &|one| (!one.aliases.is_empty()).then(|| one.aliases.join(", ")));
+        for name in old.attributes.keys().chain(new.attributes.keys()).collect::<BTreeSet<_>>() {
+            compare(name, &|one| one.attributes.get(name).cloned());
+        }
+    }
+
+    fn aspect(&mut self, path: &dyn Fn() -> String, name: &str, old: Option<String>, new: Option<String>) {
+        if old != new {
+            self.add(|| Change { path: path(), aspect: Some(name.to_owned()), old, new });
+        }
+    }
 }
 
 fn whole(path: String, old: Option<&Declaration>, new: Option<&Declaration>) -> Change {
@@ -50,23 +110,6 @@ fn whole(path: String, old: Option<&Declaration>, new: Option<&Declaration>) -> 
         std::iter::once(one.kind.clone()).chain(number).chain(attributes).collect()
     };
     Change { path, aspect: None, old: old.map(summary), new: new.map(summary) }
-}
-
-fn aspects(path: &str, old: &Declaration, new: &Declaration) -> Vec<Change> {
-    let compare = |name, value: &dyn Fn(&Declaration) -> Option<String>| aspect(path, name, value(old), value(new));
-    let own = [
-        compare("name", &|one| Some(one.name.clone())),
-        compare("number", &|one| one.number.map(|number| number.to_string())),
-        compare("type", &|one| Some(one.kind.clone())),
-        compare("aliases", &|one| (!one.aliases.is_empty()).then(|| one.aliases.join(", "))),
-    ];
-    let names: BTreeSet<_> = old.attributes.keys().chain(new.attributes.keys()).collect();
-    let attributes = names.into_iter().map(|name| compare(name, &|one| one.attributes.get(name).cloned()));
-    own.into_iter().chain(attributes).flatten().collect()
-}
-
-fn aspect(path: &str, name: &str, old: Option<String>, new: Option<String>) -> Option<Change> {
-    (old != new).then(|| Change { path: path.to_owned(), aspect: Some(name.to_owned()), old, new })
 }
 
 /// Lists the fields of `one` that `other` has, too.

@@ -19,7 +19,7 @@ mod pairing;
 mod remedy;
 
 pub use crate::outline::{Declaration, Facts, Links, Outline, SubschemaRole, TypeOutline};
-pub use changes::{Change, changes};
+pub use changes::{Change, FirstChanges, changes, first_changes};
 pub use field_tree::{TreeRow, field_tree};
 pub use inspect::{Fingerprints, field_at, fingerprints, links, outline};
 pub use lint::{Lint, LintRule, lint};

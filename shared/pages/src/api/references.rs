@@ -4,9 +4,12 @@ use super::answers::{Content, StoredVersion};
 use super::{Api, route};
 use crate::error::PageError;
 use registrar_codecs::Codec;
-use registrar_formats::{NamedText, Schema, Strictness, extent};
+use registrar_formats::{Budget, NamedText, Schema, Strictness, extent};
 use registrar_model::{ContextName, Reference, Subject};
 use std::collections::HashSet;
+
+/// The call that reads a reference costs as much as so many bytes of its text.
+const CALL_BYTES: usize = 2_000;
 
 /// A version that a schema refers to, directly or not.
 pub(crate) struct Target {
@@ -74,9 +77,15 @@ impl Api<'_> {
         content: &Content,
         strictness: Strictness,
     ) -> Result<Schema, PageError> {
-        let texts = self.texts(context, content).await?;
-        let schema = registrar_formats::parse(content.schema_type, &content.schema, &texts, strictness);
-        Ok(schema.map_err(PageError::unfit)?.with_references(&content.references))
+        parse(content, &self.texts(context, content).await?, strictness)
+    }
+
+    /// Parses one of many stored schemas. Reading it and its references is paid from the budget of their comparison.
+    pub(crate) async fn parsed_within(self, budget: &mut Budget, stored: &StoredVersion) -> Result<Schema, PageError> {
+        let texts = self.texts(stored.subject.context(), &stored.content).await?;
+        let referenced: usize = texts.iter().map(|other| CALL_BYTES + other.text.len()).sum();
+        budget.spend_reading(stored.content.schema.len() + referenced).map_err(PageError::unfit)?;
+        parse(&stored.content, &texts, Strictness::Existing)
     }
 
     /// Making a codec and using it are always long work, since a few bytes can stand for many values.
@@ -102,4 +111,9 @@ impl Api<'_> {
         }
         Ok(texts)
     }
+}
+
+fn parse(content: &Content, texts: &[NamedText], strictness: Strictness) -> Result<Schema, PageError> {
+    let schema = registrar_formats::parse(content.schema_type, &content.schema, texts, strictness);
+    Ok(schema.map_err(PageError::unfit)?.with_references(&content.references))
 }

@@ -1,16 +1,16 @@
 //! What differs between two schemas: by field, and as obstacles to compatibility.
 
-use super::controls::table;
+use super::controls::long_table;
+use super::cut::{self, Fitting};
 use super::links;
 use super::notice::badge;
-use crate::comparison::Obstacle;
+use crate::comparison::{Obstacle, Obstacles};
 use crate::page::Page;
 use maud::{Markup, html};
-use registrar_formats::review::{Change, Direction};
-use registrar_formats::{MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
+use registrar_formats::review::{Change, Direction, FirstChanges};
 use registrar_model::Subject;
 
-pub(crate) fn by_field(changes: &[Change]) -> Markup {
+pub(crate) fn by_field(page: &Page<'_>, FirstChanges { changes, count }: &FirstChanges) -> Markup {
     let row = |Change { path, aspect, old, new }: &Change| {
         let kind = match (aspect, old) {
             (Some(_), _) => "changed",
@@ -19,26 +19,26 @@ pub(crate) fn by_field(changes: &[Change]) -> Markup {
         };
         [
             html! {
-                code { (path) }
+                code { (cut::line(path)) }
             },
             html! {
                 (badge(kind))
                 @if let Some(aspect) = aspect {
                     " "
-                    bdi { (aspect) }
+                    bdi { (cut::line(aspect)) }
                 }
             },
             html! {
                 @if let Some(old) = old {
                     del {
-                        code { (old) }
+                        code { (cut::line(old)) }
                     }
                 }
             },
             html! {
                 @if let Some(new) = new {
                     ins {
-                        code { (new) }
+                        code { (cut::line(new)) }
                     }
                 }
             },
@@ -48,51 +48,57 @@ pub(crate) fn by_field(changes: &[Change]) -> Markup {
         @if changes.is_empty() {
             p { "No type or field differs." }
         } @else { ({
-            table(
+            long_table(
+                page,
                 "Changes by field",
                 ["Field", "Change", "Before", "After"],
-                changes.iter().map(row),
+                (*count, changes.iter().map(row)),
+                "The command registrar diff lists all.",
             )
         }) }
     }
 }
 
-pub(crate) fn obstacles(page: &Page<'_>, subject: &Subject, obstacles: &[&Obstacle]) -> Markup {
-    let bytes: usize = obstacles.iter().map(|one| one.place.len() + one.description.len()).sum();
+pub(crate) fn obstacles(page: &Page<'_>, subject: &Subject, found: &[&Obstacles]) -> Markup {
+    let each = found.iter().flat_map(|all| all.first.iter().map(move |one| obstacle(page, subject, all, one)));
+    let shown = Fitting::of(page, found.iter().map(|all| all.count).sum(), each);
     html! {
-        ul.findings {
-            @for one in obstacles {
-                li {
-                    p {
-                        @match one.direction {
-                            Direction::Backward => {
-                                "The new schema cannot read data of "
-                                (links::version(page, subject, one.against))
-                            }
-                            Direction::Forward => {
-                                "Readers of "
-                                (links::version(page, subject, one.against))
-                                " cannot read new data"
-                            }
-                        }
-                        ", at "
-                        code { (one.place) }
-                        " "
-                        span.badge.plain { (one.kind) }
+        ul.findings { (shown) }
+        (shown.note("obstacles", "The command registrar check lists more."))
+        @if found.iter().any(|all| all.may_be_more) {
+            p.muted { "There may be more obstacles than these." }
+        }
+    }
+}
+
+fn obstacle(page: &Page<'_>, subject: &Subject, all: &Obstacles, one: &Obstacle) -> Markup {
+    html! {
+        li {
+            p {
+                @match all.direction {
+                    Direction::Backward => {
+                        "The new schema cannot read data of "
+                        (links::version(page, subject, all.against))
                     }
-                    p {
-                        samp { (one.description) }
-                    }
-                    @if let Some(remedy) = &one.remedy {
-                        p.remedy {
-                            samp { (remedy) }
-                        }
+                    Direction::Forward => {
+                        "Readers of "
+                        (links::version(page, subject, all.against))
+                        " cannot read new data"
                     }
                 }
+                ", at "
+                code { (one.place) }
+                " "
+                span.badge.plain { (one.kind) }
             }
-        }
-        @if obstacles.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES {
-            p.muted { "There may be more obstacles than these." }
+            p {
+                samp { (one.description) }
+            }
+            @if let Some(remedy) = &one.remedy {
+                p.remedy {
+                    samp { (remedy) }
+                }
+            }
         }
     }
 }

@@ -1,12 +1,15 @@
 //! Texts of schemas, messages and commands, coloured on the server.
 
 use crate::api::answers::Content;
+use crate::page::Page;
+use crate::room;
 use maud::{Markup, html};
 use registrar_formats::json_text::indented;
 use registrar_model::SchemaType;
 use serde_json::Value;
+use std::io;
 
-/// A longer text is shown whole, without colours: they would make its page several times as long.
+/// A longer text is shown without colours: they would make its page several times as long.
 const MAX_COLOURED_BYTES: usize = 100_000;
 const KEYWORDS: &str = "true false null syntax edition package import public option message enum oneof map repeated optional \
                         required reserved extend extensions service rpc returns stream";
@@ -16,14 +19,38 @@ pub(crate) fn pretty(content: &Content) -> String {
     if content.schema_type == SchemaType::Protobuf { content.schema.clone() } else { indented(&content.schema) }
 }
 
-pub(crate) fn schema(content: &Content) -> Markup {
-    coloured("Schema", &pretty(content))
+pub(crate) fn schema(page: &Page<'_>, content: &Content) -> Markup {
+    fitting(page, "Schema", &pretty(content))
 }
 
-pub(crate) fn json(label: &str, value: &Value) -> Markup {
-    coloured(label, &indented(&value.to_string()))
+pub(crate) fn json(page: &Page<'_>, label: &str, value: &Value) -> Markup {
+    // Escapes can make the text six times as long as the value. What is beyond the room would be cut anyway.
+    let mut start = Start { bytes: Vec::new(), left: page.room.left() + 1 };
+    let is_whole = serde_json::to_writer(&mut start, value).is_ok();
+    let text = indented(&String::from_utf8_lossy(&start.bytes));
+    if is_whole { fitting(page, label, &text) } else { long(page, label, &text) }
 }
 
+/// Keeps the first bytes, and refuses the others.
+struct Start {
+    bytes: Vec<u8>,
+    left: usize,
+}
+
+impl io::Write for Start {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let taken = bytes.len().min(self.left);
+        self.bytes.extend_from_slice(&bytes[..taken]);
+        self.left -= taken;
+        Ok(taken)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// A short text, such as a command.
 pub(crate) fn plain(label: &str, text: &str) -> Markup {
     block(
         label,
@@ -33,10 +60,32 @@ pub(crate) fn plain(label: &str, text: &str) -> Markup {
     )
 }
 
-fn coloured(label: &str, text: &str) -> Markup {
-    if text.len() > MAX_COLOURED_BYTES {
-        return plain(label, text);
+/// As much of a text as the page has room for. A part of it has no button that copies it.
+pub(crate) fn long(page: &Page<'_>, label: &str, text: &str) -> Markup {
+    let start = page.room.take_start(text);
+    html! {
+        @if start.len() == text.len() { (plain(label, text)) } @else {
+            p.notice { "This page has room for only the start of the text. The API has all of it." }
+            div.code {
+                pre {
+                    code { (start) "…" }
+                }
+            }
+        }
     }
+}
+
+/// With colours if there is room for them.
+fn fitting(page: &Page<'_>, label: &str, text: &str) -> Markup {
+    let coloured = (text.len() <= MAX_COLOURED_BYTES).then(|| coloured(label, text));
+    let fits = |markup: &Markup| {
+        let bytes = room::of_markup(&markup.0);
+        bytes <= page.room.left() / 2 && page.room.take(bytes)
+    };
+    coloured.filter(fits).unwrap_or_else(|| long(page, label, text))
+}
+
+fn coloured(label: &str, text: &str) -> Markup {
     let mut rest = text;
     let tokens = std::iter::from_fn(|| {
         let (class, length) = first_token(rest)?;

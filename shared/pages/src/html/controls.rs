@@ -1,7 +1,9 @@
 //! Forms, their controls, and tables.
 
+use super::cut::Fitting;
 use crate::address::{Address, PageName};
 use crate::page::Page;
+use crate::room;
 use maud::{Markup, Render, html};
 
 /// A form that makes a change.
@@ -44,6 +46,17 @@ pub(crate) fn text_area(label: &str, name: &str, value: &str, rows: u8) -> Marku
     }
 }
 
+/// As [`text_area`], for a text that may not fit. It is then left out whole: a part of it could be sent as if it were all.
+pub(crate) fn long_text_area(page: &Page<'_>, label: &str, name: &str, value: &str, rows: u8) -> Markup {
+    let fits = page.room.take(room::of_text(value));
+    html! {
+        @if !fits {
+            p.notice { (label) ": the text is too long for this page, so the field is empty. Enter it again before you send the form." }
+        }
+        (text_area(label, name, if fits { value } else { "" }, rows))
+    }
+}
+
 /// `options` are values, each with its text.
 pub(crate) fn select<V: AsRef<str>>(
     label: &str,
@@ -83,6 +96,28 @@ pub(crate) fn table<const N: usize>(
     headings: [&str; N],
     rows: impl IntoIterator<Item = [Markup; N]>,
 ) -> Markup {
+    let rows = html! {
+        @for cells in rows { (row(&headings, cells)) }
+    };
+    framed(label, &headings, &rows)
+}
+
+/// As [`table`], for `count` rows that may not all fit. `instead` tells the way to the others.
+pub(crate) fn long_table<const N: usize>(
+    page: &Page<'_>,
+    label: &str,
+    headings: [&str; N],
+    (count, rows): (usize, impl IntoIterator<Item = [Markup; N]>),
+    instead: &str,
+) -> Markup {
+    let rows = Fitting::of(page, count, rows.into_iter().map(|cells| row(&headings, cells)));
+    html! {
+        (rows.note("rows", instead))
+        (framed(label, &headings, &rows))
+    }
+}
+
+fn framed(label: &str, headings: &[&str], rows: &impl Render) -> Markup {
     html! {
         table aria-label=(label) {
             thead {
@@ -92,15 +127,17 @@ pub(crate) fn table<const N: usize>(
                     }
                 }
             }
-            tbody {
-                @for row in rows {
-                    tr {
-                        @for (heading, cell) in headings.iter().zip(row) {
-                            td data-label=(heading) {
-                                div { (cell) }
-                            }
-                        }
-                    }
+            tbody { (rows) }
+        }
+    }
+}
+
+fn row(headings: &[&str], cells: impl IntoIterator<Item = Markup>) -> Markup {
+    html! {
+        tr {
+            @for (heading, cell) in headings.iter().zip(cells) {
+                td data-label=(heading) {
+                    div { (cell) }
                 }
             }
         }
@@ -134,7 +171,7 @@ pub(crate) fn share(address: &Address) -> Markup {
     const MAX_ADDRESS_BYTES: usize = 6_000;
     html! {
         p.muted {
-            @if address.to_string().len() <= MAX_ADDRESS_BYTES {
+            @if address.fits(MAX_ADDRESS_BYTES) {
                 a href=(address) { "Address of this result" }
                 ". It contains what you have entered."
             } @else { "The input is too long for an address. To show this result to a colleague, send the input." }

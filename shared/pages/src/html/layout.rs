@@ -1,6 +1,7 @@
 //! The frame around every page.
 
 use super::controls::post;
+use super::cut;
 use super::notice::{Done, error_notice};
 use crate::address::PageName;
 use crate::assets::{ICON, SCRIPT, STYLE};
@@ -54,7 +55,7 @@ pub(crate) fn of_refusal(site: &Site, error: &PageError) -> Markup {
     let main = html! {
         h1 { (title_of(error)) }
         div.notice.bad role="alert" {
-            samp { (error.message) }
+            samp { (cut::line(&error.message)) }
         }
         (way_out(site))
     };

@@ -8,6 +8,7 @@ pub(crate) mod chart;
 pub(crate) mod code;
 pub(crate) mod command;
 pub(crate) mod controls;
+pub(crate) mod cut;
 pub(crate) mod graph;
 pub(crate) mod layout;
 pub(crate) mod links;

@@ -1,5 +1,6 @@
 //! What a page says about a change or an error.
 
+use super::cut;
 use crate::address::{Address, PageName};
 use crate::error::PageError;
 use crate::page::Page;
@@ -53,7 +54,7 @@ pub(crate) fn error_notice(page: &Page<'_>, error: &PageError) -> Markup {
     let code = error.code.filter(|_| page.may(Action::ReadServer, Resource::Registry));
     html! {
         div.notice.bad role="alert" {
-            samp { (error.message) }
+            samp { (cut::line(&error.message)) }
             @if let Some(code) = code {
                 " "
                 a href=(page.to_here(PageName::Api).with("error", code)) { "Error " (code) }
@@ -67,7 +68,7 @@ pub(crate) fn part(shown: Result<Markup, PageError>) -> Result<Markup, PageError
     match shown {
         Err(error) if error.is_about_input() => Ok(html! {
             p.notice {
-                samp { (error.message) }
+                samp { (cut::line(&error.message)) }
             }
         }),
         shown => shown,

@@ -1,5 +1,6 @@
 //! The fields of a schema as a tree.
 
+use super::cut::{self, Fitting};
 use crate::address::PageName;
 use crate::error::PageError;
 use crate::page::Page;
@@ -17,10 +18,10 @@ pub(crate) fn of(page: &Page<'_>, outline: &Outline, metadata: Option<&Value>) -
         .flat_map(|(path, tags)| tags.as_array().into_iter().flatten().filter_map(|tag| Some((&**path, tag.as_str()?))))
         .collect();
     let rows = field_tree(outline, &tags).map_err(PageError::unfit)?;
+    let shown = Fitting::of(page, rows.len(), rows.iter().enumerate().map(|(at, one)| row(page, at, one)));
     Ok(html! {
-        ul.tree aria-label="Types and fields" {
-            @for (at, one) in rows.iter().enumerate() { (row(page, at, one)) }
-        }
+        (shown.note("types and fields", "The text of the schema has all."))
+        ul.tree aria-label="Types and fields" { (shown) }
     })
 }
 
@@ -31,21 +32,21 @@ fn row(page: &Page<'_>, at: usize, row: &TreeRow<'_>) -> Markup {
         li id={ "field-" (at) } class={ "level-" (row.depth.min(MAX_INDENT)) } aria-level=(row.depth + 1) {
             a.name href={ "#field-" (at) } {
                 bdi {
-                    @if row.name.trim().is_empty() { "\"" (row.name) "\"" } @else { (row.name) }
+                    @if row.name.trim().is_empty() { "\"" (cut::line(&row.name)) "\"" } @else { (cut::line(&row.name)) }
                 }
                 @if let Some(number) = declared.number {
                     span.muted { " = " (number) }
                 }
             }
             " "
-            code.kind { (declared.kind) }
+            code.kind { (cut::line(&declared.kind)) }
             @for name in ["format", "enum", "const", "default", "oneof", "size"] {
                 @if let Some(value) = declared.attributes.get(name) {
                     " "
                     span.muted {
                         (name)
                         " "
-                        code { (value) }
+                        code { (cut::line(value)) }
                     }
                 }
             }
@@ -62,7 +63,7 @@ fn row(page: &Page<'_>, at: usize, row: &TreeRow<'_>) -> Markup {
             }
             @if let Some(doc) = &declared.facts.doc {
                 p.muted {
-                    bdi { (doc) }
+                    bdi { (cut::line(doc)) }
                 }
             }
         }

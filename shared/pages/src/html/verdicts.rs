@@ -1,5 +1,6 @@
 //! The verdict of a level with its reasons, and the versions that it has not compared.
 
+use super::cut::{self, Fitting};
 use super::notice::badge;
 use super::{changes, links};
 use crate::comparison::{Comparison, Skip, Verdict};
@@ -14,6 +15,7 @@ const SKIPS: [(Skip, &str); 3] = [
 ];
 /// Most versions that are named for one reason. The others are counted.
 const MOST_NAMED: usize = 5;
+const MOST_MESSAGES: usize = 1_000;
 
 /// Returns the cells of a level: its name, its verdict, the reasons.
 pub(crate) fn row(
@@ -27,7 +29,7 @@ pub(crate) fn row(
         Verdict::Undecided(why) => (
             "undecided",
             html! {
-                samp { (why) }
+                samp { (cut::line(why)) }
             },
         ),
         Verdict::Incompatible(obstacles) => (
@@ -35,11 +37,7 @@ pub(crate) fn row(
             html! {
                 details open[is_in_force] {
                     summary { "Why" }
-                    @for message in &comparison.reserved {
-                        p {
-                            samp { (message) }
-                        }
-                    }
+                    (messages(page, &comparison.reserved))
                     @if !obstacles.is_empty() { (changes::obstacles(page, subject, &obstacles)) }
                 }
             },
@@ -56,6 +54,22 @@ pub(crate) fn row(
             @if level != Level::None { (skipped(page, subject, comparison)) }
         },
     ]
+}
+
+/// The registry's messages, a paragraph for each.
+pub(crate) fn messages(page: &Page<'_>, texts: &[String]) -> Markup {
+    let paragraph = |text: &String| {
+        html! {
+            p {
+                samp { (cut::line(text)) }
+            }
+        }
+    };
+    let shown = Fitting::of(page, texts.len(), texts.iter().take(MOST_MESSAGES).map(paragraph));
+    html! {
+        (shown)
+        (shown.note("messages", "The API has all."))
+    }
 }
 
 fn promise(page: &Page<'_>, subject: &Subject, comparison: &Comparison, level: Level) -> Markup {

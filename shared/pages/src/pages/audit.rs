@@ -4,10 +4,10 @@ use crate::address::{Address, PageName};
 use crate::api::Listed;
 use crate::api::answers::Event;
 use crate::error::PageError;
-use crate::html::controls::{cursor_pager, hidden_context, table, text_field};
+use crate::html::controls::{cursor_pager, hidden_context, long_table, text_field};
 use crate::html::notice::badge;
 use crate::html::time::instant;
-use crate::html::{command, links};
+use crate::html::{command, cut, links};
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
@@ -46,10 +46,12 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
             }
             @if !items.is_empty() {
                 ({
-                    table(
+                    long_table(
+                        page,
                         "Events",
                         ["Time", "Who", "What", "Where", "Detail"],
-                        items.iter().map(|event| row(page, event)),
+                        (items.len(), items.iter().map(|event| row(page, event))),
+                        "The time in the last row leads to the others.",
                     )
                 })
             } @else if next.is_some() {
@@ -123,7 +125,7 @@ fn row(page: &Page<'_>, event: &Event) -> [Markup; 5] {
         },
         html! {
             @if let Some(detail) = &event.detail {
-                samp { (detail) }
+                samp { (cut::line(detail)) }
             }
         },
     ]

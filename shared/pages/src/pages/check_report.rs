@@ -2,13 +2,14 @@
 
 use super::difference;
 use super::posted::Posted;
-use crate::api::answers::{Summary, Validation};
+use crate::api::answers::{Summary, Validation, Violation};
 use crate::api::{found, permitted, route};
 use crate::comparison::{CheckRules, Comparison, Question, Verdict};
 use crate::error::PageError;
 use crate::html::controls::table;
+use crate::html::cut::{self, Fitting};
 use crate::html::notice::{badge, part};
-use crate::html::{changes, links, tree};
+use crate::html::{changes, links, tree, verdicts};
 use crate::outline;
 use crate::page::Page;
 use maud::{Markup, html};
@@ -34,7 +35,7 @@ pub(crate) async fn of(page: &Page<'_>, posted: &Posted) -> Result<Markup, PageE
             table(
                 "Steps of the check",
                 ["Step", "Result", "Details"],
-                steps(&validation),
+                steps(page, &validation),
             )
         })
         (details)
@@ -81,10 +82,10 @@ fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation) -> Marku
     }
 }
 
-fn steps(validation: &Validation) -> Vec<[Markup; 3]> {
+fn steps(page: &Page<'_>, validation: &Validation) -> Vec<[Markup; 3]> {
     let Validation { violations, is_compatible, .. } = validation;
     let message = html! {
-        samp { (validation.message.as_deref().unwrap_or_default()) }
+        samp { (cut::line(validation.message.as_deref().unwrap_or_default())) }
     };
     let step = |name, result, details| {
         [
@@ -104,31 +105,32 @@ fn steps(validation: &Validation) -> Vec<[Markup; 3]> {
     if !validation.is_valid && !breaks_rule && *is_compatible != Some(false) {
         return vec![step("Registration", "failed", message)];
     }
-    let rules = html! {
-        @for one in violations {
+    let violation = |one: &Violation| {
+        html! {
             p {
                 (badge(&one.level))
                 " "
                 code { (one.rule) }
                 " "
-                samp { (one.message) }
+                samp { (cut::line(&one.message)) }
                 @if let Some(path) = &one.path {
                     " at "
-                    code { (path) }
+                    code { (cut::line(path)) }
                 }
             }
         }
     };
+    let rules = Fitting::of(page, violations.len(), violations.iter().map(violation));
+    let rules = html! {
+        (rules)
+        (rules.note("violations", "The API has all."))
+    };
     // The errors of the rules come first.
-    let messages = validation.errors.iter().skip(violations.iter().filter(|one| one.level == "ERROR").count());
+    let messages = validation.errors.get(violations.iter().filter(|one| one.level == "ERROR").count()..);
     let messages = html! {
         details {
             summary { "The registry's messages" }
-            @for text in messages {
-                p {
-                    samp { (text) }
-                }
-            }
+            (verdicts::messages(page, messages.unwrap_or_default()))
         }
     };
     vec![

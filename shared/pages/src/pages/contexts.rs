@@ -3,9 +3,9 @@
 use crate::address::{Address, PageName};
 use crate::api::{found, route, side_by_side};
 use crate::error::PageError;
-use crate::html::command;
 use crate::html::controls::{hidden, pager, post, table, text_field};
 use crate::html::notice::Done;
+use crate::html::{command, cut};
 use crate::page::{Answer, Page};
 use http::Method;
 use maud::{Markup, html};
@@ -82,7 +82,7 @@ async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], Page
             }
         },
         html! {
-            bdi { (description.as_str().unwrap_or_default()) }
+            bdi { (cut::line(description.as_str().unwrap_or_default())) }
         },
         html! {
             div.actions {

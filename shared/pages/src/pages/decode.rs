@@ -5,7 +5,7 @@ use crate::address::PageName;
 use crate::api::answers::{Content, ContextId};
 use crate::api::route;
 use crate::error::PageError;
-use crate::html::controls::{post, select, share, text_area, text_field};
+use crate::html::controls::{long_text_area, post, select, share, text_field};
 use crate::html::{code, command, links};
 use crate::page::{Answer, Page};
 use base64::Engine;
@@ -33,7 +33,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
             }
         };
     let form = html! {
-        (text_area("Message, as hex or base64", "message", fields.text("message"), 5))
+        (long_text_area(page, "Message, as hex or base64", "message", fields.text("message"), 5))
         div.filters {
             (select("Format", "format", fields.text("format"), FORMATS))
             (text_field("Context of the id", "context", fields.text("context")))
@@ -107,7 +107,7 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
             }
             "."
         }
-        (code::json("Content", &decoded.value))
+        (code::json(page, "Content", &decoded.value))
         ({
             share(
                 &FIELDS

@@ -17,6 +17,11 @@ use registrar_formats::{Schema, Strictness};
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Value, json};
 
+/// The memory of the changes by field that are listed. Their rows leave room for the verdicts and the texts.
+const CHANGE_BYTES: usize = 600_000;
+/// A choice offers so many versions on each side of the chosen one.
+const OFFERED: usize = 500;
+
 /// Without the fields `old` and `new`, the two highest versions are compared.
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
@@ -37,7 +42,9 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     };
     let (old, new) = (page.api.version(subject, old).await?, page.api.version(subject, new).await?);
     let choice = |label, name, chosen: u32| {
-        select(label, name, &chosen.to_string(), all.iter().rev().map(|number| (number.to_string(), *number)))
+        let at = all.partition_point(|other| *other < chosen);
+        let near = &all[at.saturating_sub(OFFERED)..all.len().min(at + OFFERED + 1)];
+        select(label, name, &chosen.to_string(), near.iter().rev().map(|number| (number.to_string(), *number)))
     };
     let judged = part(judged(page, &summary, &old, &new).await)?;
     Ok(page.show(
@@ -48,6 +55,9 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                 (choice("Old version", "old", old.version))
                 (choice("New version", "new", new.version))
                 button { "Compare" }
+            }
+            @if all.len() > OFFERED + 1 {
+                p.muted { "Each choice has only the versions near the chosen one. The address can name any." }
             }
             p {
                 "From "
@@ -64,7 +74,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                 @for one in [&old, &new] {
                     div {
                         p { (links::version(page, subject, one.version)) }
-                        (code::schema(&one.content))
+                        (code::schema(page, &one.content))
                     }
                 }
             }
@@ -100,7 +110,7 @@ pub(crate) async fn by_field(page: &Page<'_>, old: &StoredVersion, new: &Schema)
     }
     let old = page.api.parsed(old.subject.context(), &old.content, Strictness::Existing).await?;
     let (old, new) = (outline::of(page, &old).await?, outline::of(page, new).await?);
-    Ok(changes::by_field(&review::changes(&old, &new)))
+    Ok(changes::by_field(page, &review::first_changes(&old, &new, CHANGE_BYTES)))
 }
 
 async fn judged(

@@ -7,6 +7,7 @@ use crate::api::answers::{Content, Draft};
 use crate::api::{found, route};
 use crate::error::PageError;
 use crate::html::controls::{hidden, post};
+use crate::html::cut::Fitting;
 use crate::html::notice::{Done, part};
 use crate::html::time::instant;
 use crate::html::{code, links};
@@ -37,12 +38,17 @@ fn line(page: &Page<'_>, subject: &Subject, draft: &Draft) -> Markup {
 /// Empty if the subject has no drafts.
 pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, PageError> {
     let drafts: Vec<Draft> = found(page.api.get(route("/subjects", subject, "/drafts")).await)?.unwrap_or_default();
+    let paragraph = |draft| {
+        html! {
+            p { (line(page, subject, draft)) }
+        }
+    };
+    let shown = Fitting::of(page, drafts.len(), drafts.iter().map(paragraph));
     Ok(html! {
         @if !drafts.is_empty() {
             h2 { "Drafts" }
-            @for draft in &drafts {
-                p { (line(page, subject, draft)) }
-            }
+            (shown)
+            (shown.note("drafts", "The API has all."))
         }
     })
 }
@@ -78,7 +84,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
             }
             (changes)
             h2 { "Text" }
-            (code::schema(content))
+            (code::schema(page, content))
             @for (label, value) in {
                 [
                     ("References", &references),
@@ -88,7 +94,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
             } {
                 @if let Some(value) = value {
                     h2 { (label) }
-                    (code::json(label, value))
+                    (code::json(page, label, value))
                 }
             }
         },

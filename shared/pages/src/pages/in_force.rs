@@ -6,7 +6,7 @@ use crate::address::Address;
 use crate::api::{found, route};
 use crate::error::PageError;
 use crate::html::controls::table;
-use crate::html::{code, links};
+use crate::html::{code, cut, links};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_model::{ContextName, Subject};
@@ -100,7 +100,7 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
             html! {
                 (label)
             },
-            shown(label, config.get(name).or(default.as_ref())?),
+            shown(page, label, config.get(name).or(default.as_ref())?),
             source(level),
         ])
     };
@@ -108,7 +108,7 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
         html! {
             "Mode"
         },
-        shown("Mode", &mode["mode"]),
+        shown(page, "Mode", &mode["mode"]),
         source(mode_source.as_ref().map(|(level, _)| level)),
     ];
     Ok(table(
@@ -118,15 +118,15 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
     ))
 }
 
-fn shown(label: &str, value: &Value) -> Markup {
+fn shown(page: &Page<'_>, label: &str, value: &Value) -> Markup {
     match value {
         Value::String(text) => html! {
-            code { (text) }
+            code { (cut::line(text)) }
         },
         Value::Object(_) => html! {
             details {
                 summary { "Show" }
-                (code::json(label, value))
+                (code::json(page, label, value))
             }
         },
         other => html! {

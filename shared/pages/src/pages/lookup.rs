@@ -4,7 +4,7 @@ use crate::address::{Address, PageName};
 use crate::api::answers::{Content, ContextId, NamedVersion};
 use crate::api::{Listed, found, route};
 use crate::error::PageError;
-use crate::html::controls::{cursor_pager, table, text_field};
+use crate::html::controls::{cursor_pager, long_table, table, text_field};
 use crate::html::notice::part;
 use crate::html::{code, command, links};
 use crate::page::{Answer, Page};
@@ -101,7 +101,7 @@ async fn by_guid(page: &Page<'_>, guid: Guid) -> Result<Markup, PageError> {
     };
     Ok(html! {
         h2 { "Ids of this guid" }
-        (table("Ids of this guid", ["Context", "Schema"], ids.iter().filter_map(row)))
+        (long_table(page, "Ids of this guid", ["Context", "Schema"], (ids.len(), ids.iter().filter_map(row)), "The API has all."))
         (text(page, &content).await)
     })
 }
@@ -116,6 +116,6 @@ async fn text(page: &Page<'_>, content: &Content) -> Markup {
                 a href=(page.to_here(PageName::Lookup).with("q", guid)) { (guid) }
             }
         }
-        (code::schema(content))
+        (code::schema(page, content))
     }
 }

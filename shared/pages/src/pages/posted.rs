@@ -4,7 +4,7 @@ use crate::address::{Address, PageName};
 use crate::api::answers::{Content, references};
 use crate::error::PageError;
 use crate::html::code::pretty;
-use crate::html::controls::{check_box, hidden, hidden_context, select, text_area, text_field};
+use crate::html::controls::{check_box, hidden, hidden_context, long_text_area, select, text_field};
 use crate::html::links;
 use crate::page::Page;
 use maud::{Markup, html};
@@ -108,7 +108,7 @@ impl Posted {
                         )
                     })
                 }
-                (text_area("Schema", "schema", &self.schema, 16))
+                (long_text_area(page, "Schema", "schema", &self.schema, 16))
                 div.field {
                     label for="file" { "Or choose or drop a file" }
                     input #file type="file" name="file";
@@ -124,7 +124,7 @@ impl Posted {
                         "."
                     }
                     @for ((name, label), text) in JSON_MEMBERS.iter().zip(&self.members) {
-                        (text_area(label, name, text, 4))
+                        (long_text_area(page, label, name, text, 4))
                     }
                     (check_box("Normalize", "normalize", self.normalizes))
                 }

@@ -5,9 +5,9 @@ use crate::api::answers::{NamedVersion, StoredVersion};
 use crate::api::references::Target;
 use crate::api::{Listed, found, permitted, route, side_by_side, version_route};
 use crate::error::PageError;
-use crate::html::controls::{cursor_pager, table};
+use crate::html::controls::{cursor_pager, long_table, table};
 use crate::html::graph::{self, Node};
-use crate::html::{command, links};
+use crate::html::{command, cut, links};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_model::{ContextName, Subject};
@@ -54,10 +54,12 @@ pub(crate) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup
             p { "This version refers to no other." }
         } @else {
             ({
-                table(
+                long_table(
+                    page,
                     "References",
                     ["Name", "Target", "Used by"],
-                    targets.iter().map(|one| target_row(page, one, &targets)),
+                    (targets.len(), targets.iter().map(|one| target_row(page, one, &targets))),
+                    "The API has the references of each version.",
                 )
             })
         }
@@ -148,7 +150,7 @@ fn picture(page: &Page<'_>, stored: &StoredVersion, users: &[&NamedVersion], tar
 fn target_row(page: &Page<'_>, target: &Target, all: &[Target]) -> [Markup; 3] {
     [
         html! {
-            code { (target.name) }
+            code { (cut::line(&target.name)) }
         },
         html! {
             @if target.is_readable {

@@ -5,10 +5,12 @@ use super::mode;
 use crate::address::{Address, PageName};
 use crate::api::permitted;
 use crate::error::PageError;
-use crate::html::controls::{hidden, post, select, table, text_area, text_field};
+use crate::fields::MAX_LINE_FIELD_BYTES;
+use crate::html::controls::{hidden, long_table, post, select, text_area, text_field};
 use crate::html::notice::{Done, badge};
-use crate::html::{command, links};
+use crate::html::{command, cut, links};
 use crate::page::{Answer, Page};
+use crate::room;
 use bytes::Bytes;
 use http::{Method, Response, StatusCode};
 use maud::{Markup, html};
@@ -74,13 +76,24 @@ fn digest(stored: Option<&Value>) -> String {
 
 /// With `is_repeated` it has what the visitor has entered.
 fn form(page: &Page<'_>, scope: &Subject, stored: Option<&Value>, is_repeated: bool) -> Markup {
-    let control = |&(name, label, kind): &(&str, &str, MemberKind)| {
-        let text = match stored.and_then(|stored| stored.get(name)) {
-            _ if is_repeated => page.fields.text(name).to_owned(),
-            Some(Value::String(text)) => text.clone(),
-            Some(value) => indented(&value.to_string()).trim_end().to_owned(),
-            None => String::new(),
+    let text_of = |name: &str| match stored.and_then(|stored| stored.get(name)) {
+        _ if is_repeated => page.fields.text(name).to_owned(),
+        Some(Value::String(text)) => text.clone(),
+        Some(value) => indented(&value.to_string()).trim_end().to_owned(),
+        None => String::new(),
+    };
+    let fits = |&(name, _, kind): &(&str, &str, MemberKind)| {
+        let text = text_of(name);
+        (kind == MemberKind::Json || text.len() <= MAX_LINE_FIELD_BYTES) && page.room.take(room::of_text(&text))
+    };
+    // Saving the form without a member would remove that member.
+    if !MEMBERS.iter().all(fits) {
+        return html! {
+            p.notice { "The configuration is too long for a form on this page. Change it through the API." }
         };
+    }
+    let control = |&(name, label, kind): &(&str, &str, MemberKind)| {
+        let text = text_of(name);
         let choice = |names: Vec<&'static str>| {
             select(label, name, &text, [("", "Not set")].into_iter().chain(names.into_iter().map(|name| (name, name))))
         };
@@ -179,9 +192,15 @@ async fn content_rules(page: &Page<'_>) -> Result<Markup, PageError> {
             html! {
                 (text("rule_type"))
                 " "
-                code { (text("config")) }
+                code { (cut::line(text("config"))) }
             },
         ]
     };
-    Ok(table("Content rules", ["Name", "Level", "Rule"], rules.iter().map(row)))
+    Ok(long_table(
+        page,
+        "Content rules",
+        ["Name", "Level", "Rule"],
+        (rules.len(), rules.iter().map(row)),
+        "The API has all.",
+    ))
 }

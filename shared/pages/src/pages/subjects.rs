@@ -6,7 +6,7 @@ use crate::api::{Listed, found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{check_box, cursor_pager, select, state_filter, table};
 use crate::html::notice::{badge, part};
-use crate::html::{command, links};
+use crate::html::{command, cut, links};
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
 use registrar_model::Subject;
@@ -204,7 +204,7 @@ fn matches(page: &Page<'_>, found: &NamedVersion) -> Markup {
             (links::version(page, &found.subject, found.version))
             @for one in found.matches.iter().take(SHOWN_MATCHES) {
                 " "
-                code { (one.path) }
+                code { (cut::line(&one.path)) }
             }
             @if more > 0 {
                 " and "

@@ -140,18 +140,18 @@ async fn view(page: &Page<'_>, stored: &StoredVersion, chosen: &str) -> Result<M
     let content = &stored.content;
     Ok(match chosen {
         "text" => html! {
-            (code::schema(content))
+            (code::schema(page, content))
             @for (label, value) in [("Metadata", &content.metadata), ("Rule set", &content.rule_set)] {
                 @if let Some(value) = value {
                     h2 { (label) }
-                    (code::json(label, value))
+                    (code::json(page, label, value))
                 }
             }
         },
         "stored" => {
             html! {
                 p.muted { "The text that clients get, byte for byte." }
-                (code::plain("Stored text", &content.schema))
+                (code::long(page, "Stored text", &content.schema))
             }
         }
         "references" => relations::of(page, stored).await?,
@@ -171,9 +171,9 @@ async fn example(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, Page
     let decoder = page.to(PageName::Decode).within(stored.subject.context());
     Ok(html! {
         p.muted { "A message that fits the schema. Its values are made up." }
-        (code::json("Example", &value))
+        (code::json(page, "Example", &value))
         h2 { "On the wire" }
-        (code::plain("Example in hex", &message))
+        (code::long(page, "Example in hex", &message))
         @if message.len() <= MAX_LINKED_BYTES {
             p {
                 a href=(decoder.with("message", &message)) { "Open it in the decoder" }

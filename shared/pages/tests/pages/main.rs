@@ -8,6 +8,7 @@ mod faults;
 mod hostile;
 mod issuer;
 mod rights;
+mod room;
 mod sessions;
 mod settings;
 mod site;

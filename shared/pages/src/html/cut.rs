@@ -1,0 +1,54 @@
+//! Texts and lists that may be too long for a page. Each says so where it is cut.
+
+use crate::page::Page;
+use crate::room;
+use maud::{Markup, Render, html};
+use std::borrow::Cow;
+
+/// Most bytes of a name, a value or a message within a line.
+const MAX_LINE_BYTES: usize = 10_000;
+
+/// Returns a text for a line of a page.
+pub(crate) fn line(text: &str) -> Cow<'_, str> {
+    let end = text.floor_char_boundary(MAX_LINE_BYTES);
+    if end == text.len() { text.into() } else { format!("{}… (the rest is left out)", &text[..end]).into() }
+}
+
+/// The first items of a list.
+pub(crate) struct Fitting {
+    shown: Vec<Markup>,
+    all: usize,
+}
+
+impl Fitting {
+    /// Takes items of a list of `all`, as long as they leave a quarter of the room for what follows. The others are never made.
+    pub(crate) fn of(page: &Page<'_>, all: usize, items: impl IntoIterator<Item = Markup>) -> Self {
+        let kept = page.room.left() / 4;
+        let fits = |item: &Markup| {
+            let bytes = room::of_markup(&item.0);
+            bytes + kept <= page.room.left() && page.room.take(bytes)
+        };
+        Self { shown: items.into_iter().take_while(fits).collect(), all }
+    }
+
+    /// Empty if nothing is left out. `what` names the items, and `instead` tells the way to the others.
+    pub(crate) fn note(&self, what: &str, instead: &str) -> Markup {
+        html! {
+            @if self.shown.len() < self.all {
+                p.notice {
+                    "This page has room for only "
+                    code { (self.shown.len()) }
+                    " of "
+                    code { (self.all) }
+                    " " (what) ". " (instead)
+                }
+            }
+        }
+    }
+}
+
+impl Render for Fitting {
+    fn render_to(&self, buffer: &mut String) {
+        buffer.extend(self.shown.iter().map(|item| item.0.as_str()));
+    }
+}
