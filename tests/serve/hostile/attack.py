@@ -3,6 +3,7 @@ import json
 import threading
 
 from serve.raw_http import Closed, Wire, request
+from serve.web_ui import fault_of
 
 THREADS = 4
 
@@ -68,7 +69,10 @@ class Attack:
                 self.faults += 1
         if bad.wants != "any" and bad.wrong(status) or status >= 500 and status != 505:
             self.note(bad, "%d %s" % (status, body[:300].decode("utf-8", "replace")))
-        if status >= 400 and not bad.raw.startswith(b"HEAD"):
+        if bad.raw.startswith((b"GET /ui/", b"POST /ui/")):
+            if fault := fault_of(headers, body):
+                self.note(bad, fault)
+        elif status >= 400 and not bad.raw.startswith(b"HEAD"):
             try:
                 said = json.loads(body)
                 whole = isinstance(said["error_code"], int) and isinstance(said["message"], str)

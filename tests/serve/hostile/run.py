@@ -16,6 +16,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 import bombs
+import features
 import felt
 import members
 import slow
@@ -146,11 +147,15 @@ def kinds(server, attack, polite, wanted):
         ("large answers", lambda: large_answers(http(), attack)),
         ("references", lambda: references(http(), attack, checks)),
         ("circles", lambda: circles(http(), attack, checks)),
+        ("pages", lambda: features.pages(http(), attack)),
+        ("messages", lambda: features.messages(http(), attack)),
+        ("content rules", lambda: features.content_rules(http(), attack)),
+        ("search terms", lambda: features.search_terms(http(), attack)),
     ]
 
 
 # They take long enough in one round.
-ONCE = {"references"}
+ONCE = {"references", "pages", "messages"}
 
 
 def normal(where, polite, wanted):
