@@ -79,6 +79,7 @@ enum Command {
     /// Bring a table or a data folder to the layout of this version; stop all processes of registrar 0.1.0 first
     ///
     /// It can be stopped at any moment, and goes on when it is run again. `serve` does this by itself for a data folder.
+    #[command(after_help = crate::help::offline(&["registrar upgrade --table schemas"]))]
     Upgrade(PlaceFlags),
     #[command(flatten)]
     Tool(Box<ToolCommand>),
@@ -265,7 +266,8 @@ fn flag(value: &str) -> Result<bool, String> {
 
 /// The part of the help about settings that have no flag.
 fn variables() -> String {
-    let mut help = "Further settings, from the environment:\n".to_owned();
+    let mut help = crate::help::offline(&["registrar serve --data registrar-data --listen 127.0.0.1:8081"]);
+    help.push_str("\n\nFurther settings, from the environment:\n");
     for variable in VARIABLES.iter().filter(|variable| ![ACCESS, BASE_PATH].contains(&variable.name)) {
         // Writing to a string does not fail.
         let _ = writeln!(help, "  {}: {}", variable.name, variable.meaning);

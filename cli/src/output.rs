@@ -4,6 +4,9 @@ use crate::failure::Failure;
 use clap::ValueEnum;
 use serde_json::Value;
 use std::io::Write;
+use time::OffsetDateTime;
+
+pub(crate) use registrar_client::plain;
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Output {
@@ -20,6 +23,13 @@ impl Output {
             Self::Json => writeln!(std::io::stdout(), "{answer:#}"),
         };
         written.map_err(|error| format!("cannot print the answer: {error}").into())
+    }
+
+    /// Prints names or numbers, one on each line.
+    pub(crate) fn list(self, items: Vec<impl Into<Value>>) -> Result<(), Failure> {
+        let items: Vec<Value> = items.into_iter().map(Into::into).collect();
+        let text = lines(items.iter().map(plain));
+        self.show(&items.into(), &text)
     }
 
     /// Prints an answer that can be asked for again. An empty text prints nothing.
@@ -58,15 +68,15 @@ pub(crate) fn note(text: &str) {
     let _ = writeln!(std::io::stderr(), "registrar: {}", text.replace(char::is_control, " "));
 }
 
-/// Returns a value as one line, without the control characters that a terminal would obey. An absent or empty value is `-`.
-pub(crate) fn plain(value: &Value) -> String {
-    let text = match value {
-        Value::Null => String::new(),
-        Value::String(text) => text.clone(),
-        Value::Array(values) => values.iter().map(plain).collect::<Vec<_>>().join(","),
-        other => other.to_string(),
-    };
-    if text.is_empty() { "-".to_owned() } else { text.replace(char::is_control, " ") }
+/// Returns a line for each finding, and then `summary`.
+pub(crate) fn listed(findings: &[impl ToString], summary: &str) -> String {
+    findings.iter().map(ToString::to_string).chain([summary.to_owned()]).collect::<Vec<_>>().join("\n")
+}
+
+/// Returns a time in milliseconds since 1970 as `2024-01-31T12:00:00Z`.
+pub(crate) fn date_time(millis: u64) -> Option<String> {
+    let time = OffsetDateTime::from_unix_timestamp((millis / 1_000).try_into().ok()?).ok()?;
+    Some(format!("{}T{:02}:{:02}:{:02}Z", time.date(), time.hour(), time.minute(), time.second()))
 }
 
 /// Returns rows as aligned columns.
@@ -85,6 +95,12 @@ pub(crate) fn table<const N: usize>(rows: &[[String; N]]) -> String {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn times_are_in_utc_and_end_with_the_year_9999() {
+        assert_eq!(date_time(1_706_749_323_999).unwrap(), "2024-02-01T01:02:03Z");
+        assert_eq!(date_time(u64::MAX), None);
+    }
 
     #[test]
     fn columns_are_aligned_and_cannot_control_the_terminal() {

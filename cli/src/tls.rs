@@ -1,6 +1,7 @@
 //! TLS of `serve`: versions 1.2 and 1.3, from files that may change while it runs.
 
-use registrar_identity::{FileStamp, read_certificates, read_roots, read_secret_file};
+use registrar_identity::{FileStamp, read_secret_file};
+use registrar_net::{read_certificates, read_roots};
 use rustls::ServerConfig;
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::PrivateKeyDer;

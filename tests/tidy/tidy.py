@@ -47,6 +47,13 @@ MAY_USE = {
     "registrar": {"registrar-codecs", "registrar-http-codecs", "registrar-access", "registrar-pages", "registrar-formats", "registrar-identity",
                   "registrar-dynamodb", "registrar-embedded", "registrar-http", "registrar-registry", "registrar-store", "registrar-model"},
 }
+MAY_USE["registrar-net"] = set()
+for calling in ("", "-dynamodb", "-http", "-identity", "-lambda"):
+    MAY_USE["registrar" + calling].add("registrar-net")
+MAY_USE["registrar-client"] = {"registrar-api", "registrar-formats", "registrar-model", "registrar-net"}
+MAY_USE["registrar-transfer"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-http", "registrar-model"}
+MAY_USE["registrar-pages"] |= {"registrar-api", "registrar-client"}
+MAY_USE["registrar"] |= {"registrar-api", "registrar-client", "registrar-transfer"}
 MAY_USE["registrar-metrics"] = set()
 for measured in ("", "-store", "-dynamodb", "-registry", "-http", "-lambda"):
     MAY_USE["registrar" + measured].add("registrar-metrics")

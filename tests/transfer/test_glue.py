@@ -15,7 +15,7 @@ REGION = "eu-west-1"
 
 
 def is_signed(call):
-    headers = {name: call.headers[name] for name in ("host", "x-amz-date", "x-amz-target")}
+    headers = {name: call.headers[name] for name in ("content-type", "host", "x-amz-date", "x-amz-target")}
     request, signer = AWSRequest("POST", call.server.url + "/", headers, call.bytes), SigV4Auth(Credentials("id", "secret"), "glue", REGION)
     request.context["timestamp"] = headers["x-amz-date"]
     return call.headers["Authorization"].endswith(signer.signature(signer.string_to_sign(request, signer.canonical_request(request)), request))

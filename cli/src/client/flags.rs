@@ -1,23 +1,18 @@
 //! The flags of every command that calls a registry.
 
+use super::Destination;
 use super::profile::{Profile, Setting, variable};
-use super::{Destination, RegistryClient};
 use crate::arguments::DataPlace;
 use crate::failure::{Exit, Failure};
 use crate::output::Output;
 use clap::Args;
+use registrar_client::RegistryClient;
 use std::path::PathBuf;
 
 const HEADING: &str = "Registry and output";
-const CREDENTIALS_HELP: &str = "Credentials come from a profile, or from the first of these variables that is set:
-  REGISTRAR_API_KEY_FILE: a file with a key or a token; other users must not be able to read it
-  REGISTRAR_API_KEY, SCHEMA_REGISTRY_BEARER_AUTH_TOKEN: a key or a token
-  SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO: USER:PASSWORD
-docs/guides/command-line.md describes profiles, OAuth, client certificates and SigV4.";
 
 // A registry behind a URL. Clap would show a doc comment as the description of a command.
 #[derive(Debug, Args)]
-#[command(after_help = CREDENTIALS_HELP)]
 pub(crate) struct ServerFlags {
     #[arg(long, global = true, help_heading = HEADING)]
     #[arg(help = "Address of the registry, or several with commas; no user or password [env: SCHEMA_REGISTRY_URL]")]
@@ -41,7 +36,7 @@ pub(crate) struct ServerFlags {
 
 impl ServerFlags {
     pub(crate) async fn open(&self) -> Result<RegistryClient, Failure> {
-        RegistryClient::open(&self.destination()?).await
+        self.destination()?.open().await
     }
 
     pub(crate) fn destination(&self) -> Result<Destination, Failure> {
@@ -77,7 +72,7 @@ pub(crate) struct ClientFlags {
 
 impl ClientFlags {
     pub(crate) async fn open(&self) -> Result<RegistryClient, Failure> {
-        RegistryClient::open(&self.destination()?).await
+        self.destination()?.open().await
     }
 
     pub(crate) fn destination(&self) -> Result<Destination, Failure> {

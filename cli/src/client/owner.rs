@@ -1,9 +1,11 @@
 //! A registry in this process. A user who can write the data is its administrator; the routes still check and audit each change.
 
 use crate::arguments::DataPlace;
-use hyper::body::Bytes;
-use hyper::{Request, Response};
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use http::{Request, Response};
 use registrar_access::{AuthMethod, Grant, Principal, Role};
+use registrar_client::InProcess;
 use registrar_http::{AccessMode, HttpService, Peer, ServerSettings, service};
 use registrar_registry::Registry;
 use registrar_store::Store;
@@ -30,11 +32,15 @@ impl Owner {
         let registry = Registry::new(place.open(0, false).await?.store, settings.registry);
         Ok(Self { store: registry.store().clone(), service: service(registry, settings.http), principal })
     }
+}
 
-    pub(super) async fn send(&self, mut request: Request<Bytes>) -> Response<Bytes> {
+impl InProcess for Owner {
+    fn answer(&self, mut request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>> {
         request.extensions_mut().insert(Peer { principal: Some(self.principal.clone()), ..Peer::default() });
-        let answer = self.service.answer(request).await;
-        self.store.save_census(crate::telemetry::PATIENCE).await;
-        answer
+        Box::pin(async move {
+            let answer = self.service.answer(request).await;
+            self.store.save_census(crate::telemetry::PATIENCE).await;
+            answer
+        })
     }
 }

@@ -1,11 +1,5 @@
-//! `encode`, `decode` and `infer` (`docs/guides/codecs.md`). They compute here and only fetch schemas, so any registry will do.
+//! What `encode`, `decode` and `infer` share (`docs/guides/codecs.md`). They compute here and only fetch schemas, so any registry
+//! will do.
 
-mod decode;
-mod encode;
-mod infer;
-mod schemas;
-mod streams;
-
-pub(crate) use decode::Decode;
-pub(crate) use encode::Encode;
-pub(crate) use infer::Infer;
+pub(crate) mod schemas;
+pub(crate) mod streams;

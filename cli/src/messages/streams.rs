@@ -10,14 +10,14 @@ use std::path::Path;
 /// Most bytes of a line, or of a file that is read at once. A dump of the longest message fits.
 const MAX_READ_BYTES: u64 = 32 << 20;
 
-pub(super) struct Input {
-    pub(super) name: String,
+pub(crate) struct Input {
+    pub(crate) name: String,
     reader: BufReader<Box<dyn Read + Send>>,
 }
 
 impl Input {
     /// Opens a file, or stdin for `-`.
-    pub(super) fn open(path: &Path) -> Result<Self, Failure> {
+    pub(crate) fn open(path: &Path) -> Result<Self, Failure> {
         if path == Path::new("-") {
             return Ok(Self { name: "stdin".to_owned(), reader: BufReader::new(Box::new(std::io::stdin())) });
         }
@@ -27,16 +27,16 @@ impl Input {
     }
 
     /// Returns the first bytes, and leaves them unread.
-    pub(super) fn start(&mut self) -> Result<&[u8], Failure> {
+    pub(crate) fn start(&mut self) -> Result<&[u8], Failure> {
         Ok(self.reader.fill_buf().map_err(|error| format!("{}: {error}", self.name))?)
     }
 
-    pub(super) fn all(&mut self) -> Result<Vec<u8>, Failure> {
+    pub(crate) fn all(&mut self) -> Result<Vec<u8>, Failure> {
         self.bounded(|reader, bytes| reader.read_to_end(bytes))
     }
 
     /// Returns the next line; `None` at the end.
-    pub(super) fn line(&mut self) -> Result<Option<Vec<u8>>, Failure> {
+    pub(crate) fn line(&mut self) -> Result<Option<Vec<u8>>, Failure> {
         let line = self.bounded(|reader, bytes| reader.read_until(b'\n', bytes))?;
         Ok(Some(line).filter(|line| !line.is_empty()))
     }
@@ -54,22 +54,22 @@ impl Input {
     }
 
     /// Returns the JSON values that follow each other.
-    pub(super) fn values(self) -> impl Iterator<Item = Result<Value, Failure>> {
+    pub(crate) fn values(self) -> impl Iterator<Item = Result<Value, Failure>> {
         let values = serde_json::Deserializer::from_reader(self.reader).into_iter();
         values.map(move |value| Ok(value.map_err(|error| format!("{}: not JSON: {error}", self.name))?))
     }
 }
 
 /// Returns the failure for data that a codec refuses.
-pub(super) fn unfit(problem: impl Display) -> Failure {
+pub(crate) fn unfit(problem: impl Display) -> Failure {
     Exit::Finding.because(harmless(&problem.to_string()))
 }
 
-pub(super) fn located(place: impl Display, failure: &Failure) -> Failure {
+pub(crate) fn located(place: impl Display, failure: &Failure) -> Failure {
     failure.exit.because(format!("{place}: {failure}"))
 }
 
-pub(super) fn print(bytes: &[u8]) -> Result<(), Failure> {
+pub(crate) fn print(bytes: &[u8]) -> Result<(), Failure> {
     let mut stdout = std::io::stdout();
     Ok(stdout
         .write_all(bytes)
@@ -77,7 +77,7 @@ pub(super) fn print(bytes: &[u8]) -> Result<(), Failure> {
         .map_err(|error| format!("cannot print the answer: {error}"))?)
 }
 
-pub(super) fn print_line(text: impl Display) -> Result<(), Failure> {
+pub(crate) fn print_line(text: impl Display) -> Result<(), Failure> {
     print(harmless(&format!("{text}\n")).as_bytes())
 }
 

@@ -1,20 +1,21 @@
 //! A new schema with its earlier versions, for `check` and `lint`.
 
-use crate::client::RegistryClient;
 use crate::failure::{Exit, Failure};
 use crate::output::note;
 use crate::sources::registered::{self, Depth};
 use crate::sources::{
-    LinkedSchema, SOURCE_HELP, SchemaReference, SchemaSet, SchemaSource, SourceFlags, SubjectName, check_comparable,
+    LinkedSchema, SOURCE_HELP, SchemaSet, SchemaSource, SourceFlags, SubjectName, check_comparable, parse_reference,
 };
 use clap::Args;
+use registrar_api::SchemaReference;
+use registrar_client::RegistryClient;
 use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
-pub(super) struct HistoryFlags {
+pub(crate) struct HistoryFlags {
     #[arg(help = SOURCE_HELP)]
-    pub(super) source: SchemaSource,
+    pub(crate) source: SchemaSource,
     /// Earlier versions, the oldest first
     #[arg(long, value_name = "SOURCE", num_args = 1.., group = "earlier")]
     against: Vec<SchemaSource>,
@@ -23,28 +24,29 @@ pub(super) struct HistoryFlags {
     git: Option<String>,
     /// Take the earlier versions from this subject of the registry
     #[arg(long, group = "earlier")]
-    pub(super) subject: Option<SubjectName>,
+    pub(crate) subject: Option<SubjectName>,
     /// A registered schema that the new one uses; may be repeated
     #[arg(long = "reference", value_name = "NAME=SUBJECT@VERSION", requires = "subject", conflicts_with_all = ["against", "git"])]
-    pub(super) references: Vec<SchemaReference>,
+    #[arg(value_parser = parse_reference)]
+    pub(crate) references: Vec<SchemaReference<'static>>,
     #[command(flatten)]
-    pub(super) sources: SourceFlags,
+    pub(crate) sources: SourceFlags,
 }
 
-pub(super) struct History {
-    pub(super) new: LinkedSchema,
+pub(crate) struct History {
+    pub(crate) new: LinkedSchema,
     /// The oldest first.
-    pub(super) earlier: VecDeque<LinkedSchema>,
+    pub(crate) earlier: VecDeque<LinkedSchema>,
 }
 
 type Histories = BTreeMap<PathBuf, History>;
 
 impl HistoryFlags {
-    pub(super) fn names_earlier_versions(&self) -> bool {
+    pub(crate) fn names_earlier_versions(&self) -> bool {
         !self.against.is_empty() || self.git.is_some() || self.subject.is_some()
     }
 
-    pub(super) async fn load(&self, depth: Depth) -> Result<Vec<History>, Failure> {
+    pub(crate) async fn load(&self, depth: Depth) -> Result<Vec<History>, Failure> {
         if let Some(subject) = &self.subject {
             let new = self.sources.load_one(&self.source).await?;
             return Ok(vec![self.in_subject(&self.sources.server.open().await?, subject, new, depth).await?]);
@@ -63,7 +65,7 @@ impl HistoryFlags {
         Ok(histories.into_values().collect())
     }
 
-    pub(super) async fn in_subject(
+    pub(crate) async fn in_subject(
         &self,
         client: &RegistryClient,
         subject: &SubjectName,
@@ -71,7 +73,7 @@ impl HistoryFlags {
         depth: Depth,
     ) -> Result<History, Failure> {
         if !self.references.is_empty() {
-            new = registered::link(client, new.own, &self.references, Some(subject)).await?;
+            new = registered::link(client, new.own, self.references.clone(), Some(&subject.to_string())).await?;
         }
         Ok(History { new, earlier: registered::versions(client, subject, depth).await?.into() })
     }

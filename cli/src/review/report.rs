@@ -7,34 +7,34 @@ use serde::Serialize;
 use serde_json::json;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum ReportFormat {
+pub(crate) enum ReportFormat {
     Text,
     Github,
 }
 
 #[derive(Default, Serialize)]
-pub(super) struct SchemaReport {
-    pub(super) source: String,
-    pub(super) verdict: &'static str,
-    pub(super) level: Option<&'static str>,
-    pub(super) upgrade: Option<UpgradeOrder>,
-    pub(super) findings: Vec<Finding>,
+pub(crate) struct SchemaReport {
+    pub(crate) source: String,
+    pub(crate) verdict: &'static str,
+    pub(crate) level: Option<&'static str>,
+    pub(crate) upgrade: Option<UpgradeOrder>,
+    pub(crate) findings: Vec<Finding>,
 }
 
 #[derive(Default, Serialize)]
-pub(super) struct Finding {
-    pub(super) kind: &'static str,
-    pub(super) path: Option<String>,
-    pub(super) field: Option<String>,
-    pub(super) against: Option<String>,
-    pub(super) direction: Option<&'static str>,
-    pub(super) message: String,
-    pub(super) remedy: Option<String>,
+pub(crate) struct Finding {
+    pub(crate) kind: &'static str,
+    pub(crate) path: Option<String>,
+    pub(crate) field: Option<String>,
+    pub(crate) against: Option<String>,
+    pub(crate) direction: Option<&'static str>,
+    pub(crate) message: String,
+    pub(crate) remedy: Option<String>,
 }
 
 #[derive(Clone, Copy, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum UpgradeOrder {
+pub(crate) enum UpgradeOrder {
     Any,
     ConsumersFirst,
     ProducersFirst,
@@ -67,7 +67,7 @@ impl Finding {
 }
 
 impl SchemaReport {
-    pub(super) fn invalid(source: &str, why: &impl ToString) -> Self {
+    pub(crate) fn invalid(source: &str, why: &impl ToString) -> Self {
         let findings = vec![Finding { kind: "INVALID_SCHEMA", message: why.to_string(), ..Finding::default() }];
         Self { source: source.to_owned(), verdict: "invalid", findings, ..Self::default() }
     }
@@ -95,7 +95,7 @@ impl SchemaReport {
 }
 
 /// Prints the reports, and fails if one has a finding.
-pub(super) fn conclude(reports: &[SchemaReport], format: ReportFormat, output: Output) -> Result<(), Failure> {
+pub(crate) fn conclude(reports: &[SchemaReport], format: ReportFormat, output: Output) -> Result<(), Failure> {
     output.show(&json!(reports), &lines(reports.iter().flat_map(|report| report.lines(format))))?;
     match reports.iter().filter(|report| !report.findings.is_empty()).count() {
         0 => Ok(()),

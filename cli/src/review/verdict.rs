@@ -10,18 +10,18 @@ use registrar_formats::{MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, ProtobufRules, Sc
 use registrar_model::{Level, Policy};
 
 #[derive(Clone, Copy)]
-pub(super) struct CheckRules {
-    pub(super) level: Level,
-    pub(super) policy: Policy,
+pub(crate) struct CheckRules {
+    pub(crate) level: Level,
+    pub(crate) policy: Policy,
 }
 
 impl CheckRules {
-    pub(super) fn depth(self) -> Depth {
+    pub(crate) fn depth(self) -> Depth {
         if self.level.is_transitive() { Depth::Live } else { Depth::Latest }
     }
 
     /// Compares in both directions at every level, since the order of upgrades depends on both.
-    pub(super) fn judge(self, history: &History) -> Result<SchemaReport, Failure> {
+    pub(crate) fn judge(self, history: &History) -> Result<SchemaReport, Failure> {
         let source = history.new.own.label.clone();
         let new = match history.new.validated() {
             Ok(new) => new,

@@ -7,7 +7,7 @@ pub(crate) mod registered;
 mod text;
 mod tree;
 
-pub(crate) use names::{SchemaReference, SubjectName, VersionName};
+pub(crate) use names::{SubjectName, VersionName, parse_reference};
 pub(crate) use text::{LinkedSchema, SchemaText, TypeFlag};
 
 use crate::client::ServerFlags;
@@ -15,6 +15,8 @@ use crate::failure::{Exit, Failure};
 use clap::Args;
 use git::Repository;
 use imports::ImportFinder;
+use registrar_api::SchemaString;
+use registrar_client::{Call, calls};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
@@ -70,9 +72,11 @@ impl SourceFlags {
     pub(crate) async fn load(&self, source: &SchemaSource) -> Result<SchemaSet, Failure> {
         let (found, path) = match source {
             SchemaSource::Subject(subject, version) => {
-                return self.fetch(&subject.version_path(version), format!("subject:{subject}@{version}")).await;
+                return self
+                    .fetch(calls::version(subject, version).read_as(), format!("subject:{subject}@{version}"))
+                    .await;
             }
-            SchemaSource::Id(id) => return self.fetch(&format!("/schemas/ids/{id}"), format!("id:{id}")).await,
+            SchemaSource::Id(id) => return self.fetch(calls::schema_by_id(*id), format!("id:{id}")).await,
             SchemaSource::Path(path) if path.is_dir() => (self.folder(&FileTree::Disk, path, "")?, path),
             SchemaSource::Path(path) => {
                 return self.file(&FileTree::Disk, path, SchemaText::read(path, self.language)?);
@@ -111,8 +115,8 @@ impl SourceFlags {
             .map(move |commit| self.in_repository(&repository, &commit, path)))
     }
 
-    async fn fetch(&self, path: &str, label: String) -> Result<SchemaSet, Failure> {
-        Ok([(PathBuf::new(), registered::fetch(&self.server.open().await?, path, label).await?)].into())
+    async fn fetch(&self, call: Call<SchemaString<'static>>, label: String) -> Result<SchemaSet, Failure> {
+        Ok([(PathBuf::new(), registered::fetch(&self.server.open().await?, call, label).await?)].into())
     }
 
     fn in_repository(&self, repository: &Repository, revision: &str, path: &Path) -> Result<SchemaSet, Failure> {

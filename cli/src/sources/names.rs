@@ -1,13 +1,13 @@
 //! Subjects, versions and references as arguments.
 
-use crate::client::encoded;
-use serde::{Deserialize, Serialize};
+use registrar_api::SchemaReference;
+use serde::Serialize;
 use std::fmt;
 use std::num::NonZeroU32;
 use std::str::FromStr;
 
 /// A subject that is safe in a path. An empty one, as from an unset variable, would address the whole registry.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct SubjectName(String);
 
 /// A version, or `latest`.
@@ -15,33 +15,6 @@ pub(crate) struct SubjectName(String);
 pub(crate) enum VersionName {
     Latest,
     Number(NonZeroU32),
-}
-
-/// A reference as the API writes it; `NAME=SUBJECT@VERSION` as an argument.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct SchemaReference {
-    pub(super) name: String,
-    pub(super) subject: SubjectName,
-    pub(super) version: i32,
-}
-
-impl SubjectName {
-    /// Returns `/COLLECTION/SUBJECT`.
-    pub(crate) fn below(&self, collection: &str) -> String {
-        format!("/{collection}/{}", encoded(&self.0))
-    }
-
-    pub(crate) fn version_path(&self, version: impl fmt::Display) -> String {
-        format!("{}/versions/{version}", self.below("subjects"))
-    }
-
-    /// Returns the subject in the context of its referrer, unless it names its own.
-    pub(super) fn seen_from(&self, referrer: Option<&Self>) -> Self {
-        match referrer.and_then(|referrer| referrer.0.strip_prefix(":.")?.split_once(':')) {
-            Some((context, _)) if !self.0.starts_with(":.") => Self(format!(":.{context}:{self}")),
-            _ => self.clone(),
-        }
-    }
 }
 
 impl FromStr for SubjectName {
@@ -63,15 +36,17 @@ impl FromStr for VersionName {
     }
 }
 
-impl FromStr for SchemaReference {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        const FORM: &str = "not NAME=SUBJECT@VERSION";
-        let (name, target) = text.split_once('=').ok_or(FORM)?;
-        let (subject, version) = target.rsplit_once('@').ok_or(FORM)?;
-        Ok(Self { name: name.to_owned(), subject: subject.parse()?, version: version.parse().map_err(|_| FORM)? })
-    }
+/// Reads `NAME=SUBJECT@VERSION`.
+pub(crate) fn parse_reference(text: &str) -> Result<SchemaReference<'static>, &'static str> {
+    const FORM: &str = "not NAME=SUBJECT@VERSION";
+    let (name, target) = text.split_once('=').ok_or(FORM)?;
+    let (subject, version) = target.rsplit_once('@').ok_or(FORM)?;
+    let SubjectName(subject) = subject.parse()?;
+    Ok(SchemaReference {
+        name: name.to_owned().into(),
+        subject: subject.into(),
+        version: version.parse().map_err(|_| FORM)?,
+    })
 }
 
 impl fmt::Display for SubjectName {

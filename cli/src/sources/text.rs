@@ -1,9 +1,9 @@
 //! The text of a schema, and the schema once its references are found.
 
-use super::names::SchemaReference;
 use crate::failure::{Exit, Failure};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use registrar_api::SchemaReference;
 use registrar_formats::review::{Outline, outline};
 use registrar_formats::{NamedText, Schema, SchemaError, Strictness, parse};
 use registrar_model::SchemaType;
@@ -78,7 +78,7 @@ impl SchemaText {
     }
 
     /// Returns the body of a request. Defaults are left out, since old registries refuse members that they do not know.
-    pub(crate) fn request(&self, references: &[SchemaReference]) -> Value {
+    pub(crate) fn request(&self, references: &[SchemaReference<'_>]) -> Value {
         let mut body = json!({"schema": self.text});
         if self.schema_type != SchemaType::Avro {
             body["schemaType"] = self.schema_type.name().into();

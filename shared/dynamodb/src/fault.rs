@@ -1,7 +1,7 @@
 //! The meaning of a failed call.
 
-use crate::tls::{BAD_CERTIFICATE, bad_certificate};
 use aws_sdk_dynamodb::error::{BuildError, DisplayErrorContext, ProvideErrorMetadata, SdkError};
+use registrar_net::{BAD_AWS_CERTIFICATE, bad_aws_certificate, certificate_error};
 use registrar_store::StoreError;
 use registrar_store::table::Fault;
 use std::error::Error;
@@ -45,7 +45,7 @@ pub fn is_missing_table(error: &StoreError) -> bool {
 
 /// Whether the certificate of the endpoint was not accepted.
 pub fn is_bad_certificate(error: &StoreError) -> bool {
-    matches!(error, StoreError::Refused(why) if why.starts_with(BAD_CERTIFICATE))
+    matches!(error, StoreError::Refused(why) if why.starts_with(BAD_AWS_CERTIFICATE))
 }
 
 /// Whether a write was refused because its condition did not hold.
@@ -58,7 +58,7 @@ pub(crate) fn classify<E>(error: &SdkError<E>) -> Fault
 where
     E: ProvideErrorMetadata + Error + 'static,
 {
-    if let Some(why) = bad_certificate(error) {
+    if let Some(why) = certificate_error(error).map(bad_aws_certificate) {
         return Fault::Final(StoreError::Refused(why));
     }
     match error {

@@ -1,14 +1,11 @@
 //! HTTPS that reads the authorities of the system only if it needs them. Reading them was the largest part of the start of a
 //! function (`docs/reference/lambda.md`).
 
-use crate::tls::bad_certificate;
 use aws_smithy_http_client::Connector;
 use aws_smithy_runtime_api::client::http::{HttpConnector, HttpConnectorFuture};
 use aws_smithy_runtime_api::client::orchestrator::HttpRequest;
+use registrar_net::certificate_error;
 use std::sync::{Arc, OnceLock};
-
-/// The five public roots of Amazon Trust Services, which certify the endpoints of AWS.
-pub(crate) const AMAZON_ROOTS: &[u8] = include_bytes!("amazon_roots.pem");
 
 /// Tries the first connector, until a certificate is not accepted. From then on it uses the second.
 #[derive(Debug)]
@@ -28,7 +25,7 @@ impl HttpConnector for LateRoots {
         HttpConnectorFuture::new(async move {
             match (first.await, again) {
                 // Nothing was sent, so the call is not made twice.
-                (Err(error), Some(again)) if bad_certificate(&error).is_some() => {
+                (Err(error), Some(again)) if certificate_error(&error).is_some() => {
                     second.get_or_init(make_second).call(again).await
                 }
                 (answer, _) => answer,

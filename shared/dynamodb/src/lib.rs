@@ -14,7 +14,7 @@ mod write;
 pub use connect::Connection;
 pub use fault::{is_bad_certificate, is_missing_table};
 pub use item::from_sdk;
-pub use tls::{Authorities, bad_certificate};
+pub use tls::Authorities;
 
 use aws_sdk_dynamodb::Client;
 use registrar_store::table::{

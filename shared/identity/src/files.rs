@@ -1,7 +1,5 @@
 //! Files with secrets and certificates.
 
-use rustls::pki_types::CertificateDer;
-use rustls::pki_types::pem::PemObject;
 use std::fs::File;
 use std::io::Read;
 use std::os::unix::fs::MetadataExt;
@@ -41,15 +39,6 @@ fn read_unless(path: &Path, forbidden: u32) -> Result<(Vec<u8>, u32), String> {
     let mut bytes = Vec::new();
     file.read_to_end(&mut bytes).map_err(unreadable)?;
     Ok((bytes, mode))
-}
-
-/// Reads the certificates of a PEM file, at least one.
-pub fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
-    let certificates: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&read_file(path)?).collect();
-    certificates
-        .ok()
-        .filter(|all| !all.is_empty())
-        .ok_or_else(|| format!("{} is no PEM file of certificates", path.display()))
 }
 
 pub(crate) fn read_file(path: &Path) -> Result<Vec<u8>, String> {

@@ -5,13 +5,11 @@
 mod certificate;
 mod files;
 mod htpasswd;
-mod https;
 mod token;
 
 pub use certificate::{CertificateRules, certificate_from_pem};
-pub use files::{FileStamp, read_certificates, read_key_file, read_secret_file};
+pub use files::{FileStamp, read_key_file, read_secret_file};
 pub use htpasswd::Htpasswd;
-pub use https::{Poster, client_tls, read_roots, with_causes};
 pub use token::{Exchange, Exchanging, Fetch, Fetching, IssuerAnswer, Issuers, SignInAttempt};
 
 use std::sync::{Mutex, MutexGuard, PoisonError};

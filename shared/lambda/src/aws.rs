@@ -1,21 +1,16 @@
-//! Signed calls of AWS services that speak JSON: KMS, Secrets Manager and CloudWatch Logs.
-//!
-//! The libraries that sign and send requests to DynamoDB do it here as well. The SDK of each service would be another one to
-//! compile and to load, for a request of three members.
+//! The calls of a function to KMS, Secrets Manager and CloudWatch Logs, with the credentials of its role.
 
 use aws_credential_types::Credentials;
-use aws_sigv4::http_request::{SignableBody, SignableRequest, SigningSettings, sign};
-use aws_sigv4::sign::v4::SigningParams;
-use aws_smithy_runtime_api::client::http::HttpConnector;
-use aws_smithy_runtime_api::client::orchestrator::HttpRequest;
-use aws_smithy_types::body::SdkBody;
-use aws_smithy_types::byte_stream::ByteStream;
-use aws_smithy_types::error::display::DisplayErrorContext;
-use registrar_dynamodb::{Authorities, bad_certificate};
+use bytes::Bytes;
+use http::Request;
+use registrar_net::aws::{self, CallError, Signing};
+use registrar_net::{Cause, ClientOptions, HttpsClient, NoResponse, Proxies, Trust, bad_aws_certificate};
 use registrar_store::Runtime;
 use serde_json::Value;
-use std::error::Error;
 use std::fmt;
+use std::time::Duration;
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The names of a service.
 #[derive(Clone, Copy, Debug)]
@@ -36,7 +31,8 @@ pub(crate) struct AwsClient {
     /// The endpoint, if it is not that of the region.
     pub(crate) endpoint: Option<String>,
     pub(crate) credentials: Credentials,
-    pub(crate) authorities: Authorities,
+    pub(crate) trust: Trust,
+    pub(crate) proxies: Proxies,
     pub(crate) runtime: Runtime,
 }
 
@@ -71,59 +67,46 @@ impl AwsClient {
             region: lookup("AWS_REGION").or_else(|| lookup("AWS_DEFAULT_REGION")).ok_or("AWS_REGION is not set")?,
             endpoint: lookup(service.endpoint_variable),
             credentials: credentials(lookup)?,
-            authorities: Authorities::from_environment(lookup)?,
+            trust: Trust::AmazonFirst.unless_aws_bundle(lookup)?,
+            proxies: Proxies::read(lookup),
             runtime: Runtime::system(),
         })
     }
 
     /// Makes one attempt. The caller limits its time.
     pub(crate) async fn call(&self, operation: &str, body: &Value) -> Result<Value, AwsError> {
-        let request = self.request(operation, body).map_err(|error| AwsError::Final(error.to_string()))?;
-        let connector = self.authorities.connector();
-        let unreachable = |error: &(dyn Error + 'static)| match bad_certificate(error) {
-            Some(why) => AwsError::Final(why),
-            None => AwsError::Passing(format!("no answer from {}: {}", self.endpoint(), DisplayErrorContext(error))),
-        };
-        let response = connector.call(request).await.map_err(|error| unreachable(&error))?;
-        let status = response.status();
-        let body = ByteStream::new(response.into_body()).collect().await.map_err(|error| unreachable(&error))?;
-        let body: Value = serde_json::from_slice(&body.into_bytes()).unwrap_or_default();
-        if status.is_success() {
-            return Ok(body);
-        }
-        let name = body["__type"].as_str().and_then(|name| name.rsplit('#').next()).unwrap_or("no error name");
-        let message = body["message"].as_str().or(body["Message"].as_str()).unwrap_or("no message");
-        let why = format!("{name}: {message} (HTTP {})", status.as_u16());
-        let passes = status.is_server_error() || matches!(name, "ThrottlingException" | "LimitExceededException");
-        Err(if passes { AwsError::Passing(why) } else { AwsError::Final(why) })
+        let request = self.request(operation, body).map_err(AwsError::Final)?;
+        let options = ClientOptions::new(self.trust.clone(), Duration::MAX);
+        let options = ClientOptions { proxies: self.proxies.clone(), connect_timeout: CONNECT_TIMEOUT, ..options };
+        aws::call(&HttpsClient::new(options), request).await.map_err(|error| self.worded(error))
     }
 
     pub(crate) fn endpoint(&self) -> String {
-        let suffix = if self.region.starts_with("cn-") { "amazonaws.com.cn" } else { "amazonaws.com" };
-        self.endpoint.clone().unwrap_or_else(|| format!("https://{}.{}.{suffix}", self.service.name, self.region))
+        self.endpoint.clone().unwrap_or_else(|| aws::endpoint(self.service.name, &self.region))
     }
 
-    pub(crate) fn request(&self, operation: &str, body: &Value) -> Result<HttpRequest, Box<dyn Error>> {
-        let (body, target) = (body.to_string(), format!("{}.{operation}", self.service.target));
-        let url = format!("{}/", self.endpoint().trim_end_matches('/'));
-        let headers = [("content-type", "application/x-amz-json-1.1"), ("x-amz-target", &target)];
-        let identity = self.credentials.clone().into();
-        let parameters = SigningParams::builder()
-            .identity(&identity)
-            .region(&self.region)
-            .name(self.service.name)
-            .time(self.runtime.clock.now())
-            .settings(SigningSettings::default())
-            .build()?;
-        let signable = SignableRequest::new("POST", &url, headers.into_iter(), SignableBody::Bytes(body.as_bytes()))?;
-        let (instructions, _) = sign(signable, &parameters.into())?.into_parts();
-        let mut request = http::Request::post(&url);
-        for (name, value) in headers {
-            request = request.header(name, value);
-        }
-        let mut request = request.body(SdkBody::from(body))?;
-        instructions.apply_to_request_http1x(&mut request);
-        Ok(HttpRequest::try_from(request)?)
+    pub(crate) fn request(&self, operation: &str, body: &Value) -> Result<Request<Bytes>, String> {
+        let (credentials, time) = (self.credentials.clone(), self.runtime.clock.now());
+        let signing = Signing { service: self.service.name, region: &self.region, credentials, time };
+        signing.request(&self.endpoint(), &format!("{}.{operation}", self.service.target), body)
+    }
+
+    fn worded(&self, error: CallError) -> AwsError {
+        let (is_transient, why) = match error {
+            CallError::NoResponse(NoResponse { cause: Cause::Certificate(why), .. }) => {
+                (false, bad_aws_certificate(&why))
+            }
+            CallError::NoResponse(failure) => {
+                (failure.cause.is_transient(), format!("no answer from {}: {failure}", self.endpoint()))
+            }
+            CallError::NotJson => (false, format!("the answer of {} is not JSON", self.endpoint())),
+            CallError::Refused(refusal) => {
+                let name = refusal.name().unwrap_or("no error name");
+                let message = refusal.message.as_deref().unwrap_or("no message");
+                (refusal.is_transient(), format!("{name}: {message} (HTTP {})", refusal.status.as_u16()))
+            }
+        };
+        if is_transient { AwsError::Passing(why) } else { AwsError::Final(why) }
     }
 }
 

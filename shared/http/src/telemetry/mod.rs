@@ -1,5 +1,6 @@
 //! What a request leaves for operators: metrics, a line in the log and a span (`docs/operate/monitoring.md`).
 
+mod collector;
 mod otel_settings;
 mod trace_context;
 mod traces;

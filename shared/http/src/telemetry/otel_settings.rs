@@ -1,10 +1,10 @@
 //! The standard variables of OpenTelemetry. Errors do not repeat an endpoint or a header, which may hold a secret.
 
+use super::collector::Collector;
 use super::trace_context::Sampler;
 use http::header::CONTENT_TYPE;
 use http::{HeaderMap, HeaderName, HeaderValue, Uri};
 use percent_encoding::percent_decode_str;
-use registrar_identity::Poster;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
@@ -13,7 +13,7 @@ type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 #[derive(Debug)]
 pub(super) struct OtelSettings {
-    pub(super) collector: Poster,
+    pub(super) collector: Collector,
     pub(super) sampler: Sampler,
     pub(super) resource: BTreeMap<String, String>,
     pub(super) timeout: Duration,
@@ -35,7 +35,7 @@ pub(super) fn read(lookup: Lookup<'_>) -> Result<Option<OtelSettings>, String> {
         ));
     }
     let certificate = exporter_variable(lookup, "CERTIFICATE");
-    let collector = Poster::new(url, headers(lookup)?, lookup(&certificate).as_deref().map(Path::new));
+    let collector = Collector::new(url, headers(lookup)?, lookup(&certificate).as_deref().map(Path::new));
     Ok(Some(OtelSettings {
         collector: collector.map_err(|why| format!("{certificate}: {why}"))?,
         sampler: sampler(lookup)?,

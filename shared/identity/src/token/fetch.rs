@@ -1,19 +1,17 @@
 //! Requests to an issuer over HTTPS, and the download of a key set.
 
-use crate::{client_tls, with_causes};
 use bytes::Bytes;
-use http::header::{ACCEPT, USER_AGENT};
+use http::header::ACCEPT;
 use http::{Request, Response, StatusCode, Uri};
-use http_body_util::combinators::BoxBody;
-use http_body_util::{BodyExt, Full, Limited};
-use hyper_rustls::HttpsConnectorBuilder;
-use hyper_util::client::legacy::Client;
-use hyper_util::rt::TokioExecutor;
+use registrar_net::{Cause, ClientOptions, HttpsClient, NoResponse};
 use rustls::RootCertStore;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::time::Duration;
 
 const MAX_BYTES: usize = 64 << 10;
+/// Less than the callers wait, so that the error can name a proxy that does not answer.
+const CONNECT_TIMEOUT: Duration = Duration::from_millis(4_500);
 
 /// A function that downloads a key set.
 pub type Fetch = Arc<dyn Fn(Uri) -> Fetching + Send + Sync>;
@@ -26,31 +24,33 @@ pub(super) fn over_https(roots: Option<RootCertStore>) -> Fetch {
 }
 
 async fn get(url: Uri, roots: Option<RootCertStore>) -> Result<Vec<u8>, String> {
-    let request =
-        Request::get(url).header(ACCEPT, "application/jwk-set+json, application/json").header(USER_AGENT, "registrar");
-    let response = send(request.body(String::new()).map_err(|error| error.to_string())?, roots).await?;
-    if response.status() != StatusCode::OK {
-        return Err(format!("jwksUrl answers {}", response.status()));
-    }
-    read(response.into_body(), "a key set").await
+    let request = Request::get(url).header(ACCEPT, "application/jwk-set+json, application/json");
+    let status = match send(request.body(String::new()).map_err(|error| error.to_string())?, roots).await {
+        Ok(response) if response.status() == StatusCode::OK => return Ok(response.into_body().into()),
+        Ok(response) => response.status(),
+        Err(NoResponse { cause: Cause::TooLong(status), .. }) if status != StatusCode::OK => status,
+        Err(failure) => return Err(reason(failure, "a key set")),
+    };
+    Err(format!("jwksUrl answers {status}"))
 }
 
-/// Sends a request, and follows no redirect.
-///
-/// Makes a client for each request: they are rare, and the start must not read the system's certificates.
+/// Sends a request. The caller limits its time. Requests are rare, so each has a client of its own.
 pub(super) async fn send(
     request: Request<String>,
     roots: Option<RootCertStore>,
-) -> Result<Response<BoxBody<Bytes, String>>, String> {
-    let connector =
-        HttpsConnectorBuilder::new().with_tls_config(client_tls(roots)?).https_only().enable_http1().build();
-    let client = Client::builder(TokioExecutor::new()).build(connector);
-    let response = client.request(request.map(Full::<Bytes>::from)).await.map_err(|error| with_causes(&error))?;
-    Ok(response.map(|body| Limited::new(body, MAX_BYTES).map_err(|error| error.to_string()).boxed()))
+) -> Result<Response<Bytes>, NoResponse> {
+    if request.uri().scheme_str() != Some("https") {
+        return Err(NoResponse { cause: Cause::NotSent, reason: "the URL is not https".to_owned() });
+    }
+    let options = ClientOptions::new(roots.into(), Duration::MAX);
+    let client = HttpsClient::new(ClientOptions { max_bytes: MAX_BYTES, connect_timeout: CONNECT_TIMEOUT, ..options });
+    client.send(request.map(Bytes::from)).await
 }
 
-/// Reads a body that [`send`] has returned. `what` names it in the error.
-pub(super) async fn read(body: BoxBody<Bytes, String>, what: &str) -> Result<Vec<u8>, String> {
-    let body = body.collect().await.map_err(|error| format!("cannot read {what} of at most 64 KB: {error}"))?;
-    Ok(body.to_bytes().into())
+/// Words a failure of [`send`]. `what` names the body.
+pub(super) fn reason(failure: NoResponse, what: &str) -> String {
+    match failure.cause {
+        Cause::TooLong(_) => format!("cannot read {what} of at most 64 KB: {failure}"),
+        _ => failure.reason,
+    }
 }

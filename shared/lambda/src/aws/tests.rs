@@ -42,7 +42,8 @@ pub(crate) fn client(service: AwsService, endpoint: &str) -> AwsClient {
         region: "eu-west-1".into(),
         endpoint: Some(endpoint.into()),
         credentials: Credentials::new("AKID", "secret", Some("session".into()), None, "test"),
-        authorities: Authorities::default(),
+        trust: Trust::AmazonFirst,
+        proxies: Proxies::default(),
         runtime: Runtime::system(),
     }
 }

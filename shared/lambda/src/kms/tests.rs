@@ -48,8 +48,8 @@ async fn one_signed_request_a_key() {
 fn the_signature_is_that_of_others() {
     let kms = AwsClient { endpoint: None, runtime: registrar_harness::instant_runtime(1), ..kms("") };
     let request = kms.request("Decrypt", &body("Q0lQSEVS")).unwrap();
-    assert_eq!(request.headers().get("x-amz-date"), Some("20240101T000000Z"));
-    let authorization = request.headers().get("authorization").unwrap();
+    assert_eq!(request.headers()["x-amz-date"], "20240101T000000Z");
+    let authorization = request.headers()["authorization"].to_str().unwrap();
     let signature = authorization.split("Signature=").nth(1).unwrap();
     assert_eq!(signature, "d179e949c3296592969ee81c9abac3640c07f7b8875d098ffa7b3bf04a2a75ec", "{authorization}");
 }

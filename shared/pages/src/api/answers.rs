@@ -1,19 +1,90 @@
-//! The members of answers that pages use. `docs/reference/openapi.json` says what each means.
+//! The answers of `registrar-api`, with their subjects and schemas parsed. Every other member is reached through `Deref`.
 
+use registrar_api::{self as api, SchemaString};
 use registrar_model::{Metadata, Reference, SchemaType, Subject};
+use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
+use std::mem::take;
+use std::ops::Deref;
 
-fn subject<'de, D: Deserializer<'de>>(text: D) -> Result<Subject, D::Error> {
-    String::deserialize(text).map(|text| Subject::parse(&text))
+pub(crate) use api::{Validation, Violation};
+pub(crate) type ContextId = api::ContextId<'static>;
+pub(crate) type Event = Parsed<api::AuditEvent<'static>>;
+pub(crate) type FoundVersion = Parsed<api::FoundVersion<'static>>;
+pub(crate) type NamedVersion = Parsed<api::SubjectVersion<'static>>;
+pub(crate) type Summary = Parsed<api::SubjectSummary<'static>>;
+pub(crate) type StoredVersion = Parsed<api::Schema<'static>, Content>;
+/// A list has no contents.
+pub(crate) type Draft = Parsed<api::Draft<'static>, Option<Content>>;
+
+/// An answer about a subject. The members of its schema, if it has one, are moved to `content`.
+pub(crate) struct Parsed<T, C = ()> {
+    pub(crate) subject: Subject,
+    pub(crate) content: C,
+    answer: T,
 }
 
-fn schema_type<'de, D: Deserializer<'de>>(text: D) -> Result<SchemaType, D::Error> {
-    SchemaType::parse(&String::deserialize(text)?).ok_or_else(|| serde::de::Error::custom("an unknown schema type"))
+/// An answer that has a subject, and a content of the type `C`.
+pub(crate) trait Parse<C> {
+    fn parse(&mut self) -> Result<(&str, C), &'static str>;
 }
 
-fn avro() -> SchemaType {
-    SchemaType::Avro
+impl<'de, T: Deserialize<'de> + Parse<C>, C> Deserialize<'de> for Parsed<T, C> {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
+        let mut answer = T::deserialize(input)?;
+        let (subject, content) = answer.parse().map_err(D::Error::custom)?;
+        Ok(Self { subject: Subject::parse(subject), content, answer })
+    }
+}
+
+impl<T, C> Deref for Parsed<T, C> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.answer
+    }
+}
+
+macro_rules! without_content {
+    ($($answer:ident),*) => {$(
+        impl Parse<()> for api::$answer<'_> {
+            fn parse(&mut self) -> Result<(&str, ()), &'static str> {
+                Ok((&self.subject, ()))
+            }
+        }
+    )*};
+}
+
+without_content!(AuditEvent, FoundVersion, SubjectSummary, SubjectVersion);
+
+impl Parse<Content> for api::Schema<'_> {
+    fn parse(&mut self) -> Result<(&str, Content), &'static str> {
+        let schema = SchemaString {
+            schema_type: self.schema_type.clone(),
+            schema: take(&mut self.schema),
+            references: take(&mut self.references),
+            metadata: self.metadata.take(),
+            rule_set: self.rule_set.take(),
+            guid: self.guid.take(),
+            ..SchemaString::default()
+        };
+        Ok((&self.subject, schema.try_into()?))
+    }
+}
+
+impl Parse<Option<Content>> for api::Draft<'_> {
+    fn parse(&mut self) -> Result<(&str, Option<Content>), &'static str> {
+        let schema = self.schema.take().map(|schema| SchemaString {
+            schema_type: self.schema_type.clone(),
+            schema,
+            references: take(&mut self.references),
+            metadata: self.metadata.take(),
+            rule_set: self.rule_set.take(),
+            ..SchemaString::default()
+        });
+        Ok((&self.subject, schema.map(Content::try_from).transpose()?))
+    }
 }
 
 #[derive(Deserialize)]
@@ -27,23 +98,9 @@ struct ReferenceMembers {
 #[derive(Deserialize)]
 struct ReadReference(#[serde(with = "ReferenceMembers")] Reference);
 
+/// Reads the references of a form. Unlike those of an answer, they must have every member.
 pub(crate) fn references<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<Reference>, D::Error> {
     Ok(Vec::<ReadReference>::deserialize(list)?.into_iter().map(|read| read.0).collect())
-}
-
-/// `SubjectSummary`
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct Summary {
-    #[serde(deserialize_with = "subject")]
-    pub(crate) subject: Subject,
-    pub(crate) latest_version: Option<u32>,
-    pub(crate) versions: Vec<u32>,
-    pub(crate) deprecated_versions: Vec<u32>,
-    pub(crate) disabled_versions: Vec<u32>,
-    pub(crate) deleted_versions: Vec<u32>,
-    pub(crate) compatibility_level: Option<String>,
-    pub(crate) mode: Option<String>,
 }
 
 impl Summary {
@@ -76,18 +133,31 @@ impl Summary {
     }
 }
 
-/// The members that `Schema`, `SchemaString` and `Draft` share.
+/// A schema as pages parse and show it: of a version, an id, a draft or a form.
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(try_from = "SchemaString<'static>")]
 pub(crate) struct Content {
-    #[serde(default = "avro", deserialize_with = "schema_type")]
     pub(crate) schema_type: SchemaType,
     pub(crate) schema: String,
-    #[serde(default, deserialize_with = "references")]
     pub(crate) references: Vec<Reference>,
     pub(crate) metadata: Option<Value>,
     pub(crate) rule_set: Option<Value>,
     pub(crate) guid: Option<String>,
+}
+
+impl TryFrom<SchemaString<'_>> for Content {
+    type Error = &'static str;
+
+    fn try_from(answer: SchemaString<'_>) -> Result<Self, Self::Error> {
+        Ok(Self {
+            schema_type: SchemaType::parse(&answer.schema_type).ok_or("an unknown schema type")?,
+            schema: answer.schema.into(),
+            references: answer.references.into_iter().map(Reference::from).collect(),
+            metadata: answer.metadata.map(|metadata| json!(metadata)),
+            rule_set: answer.rule_set.map(|rules| json!(rules)),
+            guid: answer.guid.map(String::from),
+        })
+    }
 }
 
 impl Content {
@@ -105,106 +175,14 @@ impl Content {
     }
 }
 
-/// `Schema`
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct StoredVersion {
-    #[serde(deserialize_with = "subject")]
-    pub(crate) subject: Subject,
-    pub(crate) version: u32,
-    pub(crate) id: u32,
-    pub(crate) ts: Option<u64>,
-    pub(crate) created_by: Option<String>,
-    #[serde(default)]
-    pub(crate) deleted: bool,
-    pub(crate) state: Option<String>,
-    #[serde(flatten)]
-    pub(crate) content: Content,
-}
-
 impl StoredVersion {
+    pub(crate) fn is_deleted(&self) -> bool {
+        self.deleted == Some(true)
+    }
+
     /// The same version without its text, for a list.
     pub(crate) fn brief(mut self) -> Self {
         (self.content.schema, self.content.metadata, self.content.rule_set) = Default::default();
         self
     }
-}
-
-/// `Draft`
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct Draft {
-    #[serde(rename = "draft")]
-    pub(crate) number: u64,
-    #[serde(deserialize_with = "subject")]
-    pub(crate) subject: Subject,
-    /// `None` in the answer to its creation.
-    pub(crate) ts: Option<u64>,
-    pub(crate) created_by: Option<String>,
-    /// `None` in a list.
-    #[serde(flatten)]
-    pub(crate) content: Option<Content>,
-}
-
-/// `SubjectVersion`, and `FoundVersion` with its matches.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct NamedVersion {
-    #[serde(deserialize_with = "subject")]
-    pub(crate) subject: Subject,
-    pub(crate) version: u32,
-    #[serde(default)]
-    pub(crate) match_count: usize,
-    #[serde(default)]
-    pub(crate) matches: Vec<SearchMatch>,
-}
-
-#[derive(Deserialize)]
-pub(crate) struct SearchMatch {
-    pub(crate) path: String,
-}
-
-/// `ContextId`
-#[derive(Deserialize)]
-pub(crate) struct ContextId {
-    pub(crate) context: String,
-    pub(crate) id: u32,
-}
-
-/// `AuditEvent`
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct Event {
-    pub(crate) time: u64,
-    pub(crate) principal: String,
-    pub(crate) operation: String,
-    pub(crate) outcome: String,
-    #[serde(deserialize_with = "subject")]
-    pub(crate) subject: Subject,
-    pub(crate) version: Option<u32>,
-    pub(crate) id: Option<u32>,
-    pub(crate) detail: Option<String>,
-    #[serde(default)]
-    pub(crate) unauthorized: bool,
-}
-
-/// `Validation`
-#[derive(Deserialize)]
-pub(crate) struct Validation {
-    pub(crate) is_valid: bool,
-    pub(crate) error_code: Option<u16>,
-    pub(crate) message: Option<String>,
-    pub(crate) is_new: Option<bool>,
-    pub(crate) version: Option<u32>,
-    pub(crate) is_compatible: Option<bool>,
-    pub(crate) errors: Vec<String>,
-    pub(crate) violations: Vec<Violation>,
-}
-
-#[derive(Deserialize)]
-pub(crate) struct Violation {
-    pub(crate) rule: String,
-    pub(crate) level: String,
-    pub(crate) path: Option<String>,
-    pub(crate) message: String,
 }

@@ -11,9 +11,10 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use http::header::LINK;
 use http::{Method, Response, StatusCode};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use registrar_client::{Call, Transport, calls};
 use registrar_http::{Visit, Visitor};
 use registrar_model::Subject;
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;
 
 /// How many calls of one page run at a time. Each may hold a large schema.
@@ -34,12 +35,14 @@ pub(crate) struct Listed<T> {
     pub(crate) next: Option<String>,
 }
 
+/// The empty name, written with its context, is a segment.
+fn name_of(name: &impl ToString) -> String {
+    Some(name.to_string()).filter(|name| !name.is_empty()).unwrap_or_else(|| ":.:".to_owned())
+}
+
 /// Returns the address of a route: `before`, a name as one segment, and `after`.
 pub(crate) fn route(before: &str, name: &impl ToString, after: &str) -> Address {
-    let name = name.to_string();
-    // The empty name, written with its context, is a segment.
-    let name = if name.is_empty() { ":.:" } else { &name };
-    Address::new(format!("{before}/{}{after}", utf8_percent_encode(name, SEGMENT)))
+    Address::new(format!("{before}/{}{after}", utf8_percent_encode(&name_of(name), SEGMENT)))
 }
 
 pub(crate) fn version_route(subject: &Subject, version: u32, after: &str) -> Address {
@@ -81,31 +84,32 @@ impl<'a> Api<'a> {
     }
 
     pub(crate) async fn get<T: DeserializeOwned>(self, route: Address) -> Result<T, PageError> {
-        read(&self.call(Method::GET, &route, Bytes::new()).await?)
+        self.call(Call::new(Method::GET, route.to_string(), None)).await
     }
 
     pub(crate) async fn list<T: DeserializeOwned>(self, route: Address) -> Result<Listed<T>, PageError> {
-        let answer = self.call(Method::GET, &route, Bytes::new()).await?;
+        let call = Call::new(Method::GET, route.to_string(), None);
+        let answer = self.respond(&call).await?;
         let cursor = |link: &str| {
             let query = link.strip_prefix("<?")?.split('>').next()?;
             form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "cursor").map(|(_, value)| value.into())
         };
         let next = answer.headers().get_all(LINK).iter().find_map(|link| cursor(link.to_str().ok()?));
-        Ok(Listed { items: read(&answer)?, next })
+        Ok(Listed { items: self.read(&call, &answer)?, next })
     }
 
     pub(crate) async fn post<T: DeserializeOwned>(self, route: Address, body: &Value) -> Result<T, PageError> {
-        read(&self.call(Method::POST, &route, body.to_string().into()).await?)
+        self.call(Call::new(Method::POST, route.to_string(), Some(body.clone()))).await
     }
 
     /// Makes a change whose answer is of no use.
     pub(crate) async fn change(self, method: Method, route: Address, body: Option<Value>) -> Result<(), PageError> {
-        self.call(method, &route, body.map(|body| body.to_string().into()).unwrap_or_default()).await.map(drop)
+        self.call(Call::<IgnoredAny>::new(method, route.to_string(), body)).await.map(drop)
     }
 
     /// Also of a soft-deleted subject.
     pub(crate) async fn summary(self, subject: &Subject) -> Result<Summary, PageError> {
-        self.get(route("/subjects", subject, "").flag("deleted", true)).await
+        self.call(calls::summary(name_of(subject)).flag("deleted", true).read_as()).await
     }
 
     /// The subject that a page about this name shows: itself if it has versions, else the target of its alias. So a link to a
@@ -119,17 +123,25 @@ impl<'a> Api<'a> {
 
     /// Also one that is soft-deleted or disabled.
     pub(crate) async fn version(self, subject: &Subject, version: u32) -> Result<StoredVersion, PageError> {
-        self.get(version_route(subject, version, "").flag("deleted", true).flag("createdBy", true)).await
-    }
-
-    async fn call(self, method: Method, route: &Address, body: Bytes) -> Result<Response<Bytes>, PageError> {
-        let visit = if self.follows_alias { self.visit.clone() } else { self.visit.without_aliases() };
-        let answer = Box::pin(visit.call(self.visitor, method, &route.to_string(), body)).await;
-        if answer.status().is_success() { Ok(answer) } else { Err(PageError::of(&answer)) }
+        self.call(calls::version(name_of(subject), version).flag("deleted", true).flag("createdBy", true).read_as())
+            .await
     }
 }
 
-fn read<T: DeserializeOwned>(answer: &Response<Bytes>) -> Result<T, PageError> {
-    serde_json::from_slice(answer.body())
-        .map_err(|error| PageError::unfit(format!("An answer of the registry cannot be shown: {error}.")))
+impl Transport for Api<'_> {
+    type Error = PageError;
+
+    async fn send(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Response<Bytes>, PageError> {
+        let visit = if self.follows_alias { self.visit.clone() } else { self.visit.without_aliases() };
+        let body = body.map(|body| body.to_string().into()).unwrap_or_default();
+        Ok(Box::pin(visit.call(self.visitor, method.clone(), path, body)).await)
+    }
+
+    fn refused(&self, _: &Method, _: &str, response: &Response<Bytes>) -> PageError {
+        PageError::of(response)
+    }
+
+    fn unreadable(&self, _: &Method, _: &str, error: &serde_json::Error) -> PageError {
+        PageError::unfit(format!("An answer of the registry cannot be shown: {error}."))
+    }
 }

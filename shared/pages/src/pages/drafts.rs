@@ -1,7 +1,6 @@
 //! Drafts: their list on the page of a subject, and the page that approves or discards one (`docs/guides/drafts.md`).
 
 use super::difference;
-use super::register::Registered;
 use crate::address::{Address, PageName};
 use crate::api::answers::{Content, Draft};
 use crate::api::{found, route};
@@ -15,6 +14,7 @@ use crate::page::{Answer, Page};
 use http::Method;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
+use registrar_api::RegisterSchemaResponse;
 use registrar_formats::Strictness;
 use registrar_model::Subject;
 use serde_json::json;
@@ -25,9 +25,9 @@ fn route_of(subject: &Subject, number: u64, after: &str) -> Address {
 
 fn line(page: &Page<'_>, subject: &Subject, draft: &Draft) -> Markup {
     html! {
-        a href=(page.to(PageName::Draft).with("subject", subject).with("draft", draft.number)) {
+        a href=(page.to(PageName::Draft).with("subject", subject).with("draft", draft.draft)) {
             "Draft "
-            (draft.number)
+            (draft.draft)
             @if let Some(ts) = draft.ts { " of " (instant(ts)) }
         }
         " by "
@@ -115,7 +115,8 @@ async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
 pub(crate) async fn change(page: &Page<'_>) -> Answer {
     let (subject, number) = (page.fields.subject()?, page.fields.needed("draft")?);
     let done = if page.fields.flag("approve") {
-        let approved = page.api.post::<Registered>(route_of(&subject, number, "/approve"), &json!({})).await;
+        let approved =
+            page.api.post::<RegisterSchemaResponse<'_>>(route_of(&subject, number, "/approve"), &json!({})).await;
         let version = page.to(PageName::Version).with("subject", &subject);
         approved.map(|registered| Done::Registered.at(version.with_some("version", registered.version)))
     } else {

@@ -7,13 +7,7 @@ use crate::api::answers::Draft;
 use crate::api::route;
 use crate::html::notice::Done;
 use crate::page::{Answer, Page};
-use serde::Deserialize;
-
-/// `RegisterSchemaResponse`
-#[derive(Deserialize)]
-pub(crate) struct Registered {
-    pub(crate) version: Option<u32>,
-}
+use registrar_api::RegisterSchemaResponse;
 
 pub(crate) async fn change(page: &Page<'_>) -> Answer {
     let posted = Posted::read(page).await?;
@@ -31,10 +25,10 @@ async fn store(page: &Page<'_>, posted: &Posted) -> Answer {
     if page.fields.flag("draft") {
         let draft: Draft = page.api.through_alias().post(route("/subjects", &subject, "/drafts"), &body).await?;
         return Ok(
-            Done::Proposed.at(page.to(PageName::Draft).with("subject", &draft.subject).with("draft", draft.number))
+            Done::Proposed.at(page.to(PageName::Draft).with("subject", &draft.subject).with("draft", draft.draft))
         );
     }
-    let registered: Registered =
+    let registered: RegisterSchemaResponse<'_> =
         page.api.through_alias().post(posted.at(route("/subjects", &subject, "/versions")), &body).await?;
     Ok(Done::Registered
         .at(page.to(PageName::Version).with("subject", &subject).with_some("version", registered.version)))

@@ -33,7 +33,8 @@ struct Referrer {
 pub(crate) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {
     let (subject, number) = (&stored.subject, stored.version);
     let targets = page.api.closure(subject.context(), &stored.content).await?.targets;
-    let list = version_route(subject, number, "/referencedby").flag("deleted", stored.deleted).with("limit", REFERRERS);
+    let list =
+        version_route(subject, number, "/referencedby").flag("deleted", stored.is_deleted()).with("limit", REFERRERS);
     let ids = found(page.api.list::<u32>(list.with("cursor", page.fields.text("cursor"))).await)?;
     let Listed { items: mut ids, next } = ids.unwrap_or(Listed { items: Vec::new(), next: None });
     ids.sort_unstable();
@@ -113,7 +114,7 @@ async fn referrer_in(
     context: ContextName,
 ) -> Result<Option<Referrer>, PageError> {
     let list = route("/schemas/ids", &id, "/versions").with("subject", Subject::new(context.clone(), ""));
-    let users = page.api.list::<NamedVersion>(list.flag("deleted", stored.deleted).with("limit", USERS)).await;
+    let users = page.api.list::<NamedVersion>(list.flag("deleted", stored.is_deleted()).with("limit", USERS)).await;
     let Some(users) = permitted(found(users))?.flatten() else { return Ok(None) };
     let Some(first) = users.items.first() else { return Ok(None) };
     let first = found(page.api.version(&first.subject, first.version).await)?;

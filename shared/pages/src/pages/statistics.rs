@@ -10,9 +10,9 @@ use crate::html::time::{day, instant};
 use crate::html::{code, command, links};
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
+use registrar_client::{Transport, calls};
 use registrar_http::DAY_MILLIS;
 use registrar_model::SchemaType;
-use serde::Deserialize;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::time::UNIX_EPOCH;
@@ -22,20 +22,8 @@ const DAYS: u64 = 14;
 const EVENT_PAGES: usize = 5;
 const TOP: usize = 8;
 
-/// `Stats`
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Census {
-    subjects: u64,
-    deleted_subjects: u64,
-    versions: u64,
-    deleted_versions: u64,
-    schemas: BTreeMap<String, u64>,
-    needs_recount: bool,
-}
-
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
-    let census: Census = page.api.get(Address::new("/stats")).await?;
+    let census = page.api.call(calls::stats()).await?;
     let (subjects, versions) = (page.to(PageName::Subjects).with("context", "*"), page.to(PageName::Versions));
     let numbers = [
         ("subjects", census.subjects, subjects.clone()),
@@ -118,11 +106,14 @@ async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
     };
     let subjects = events.iter().filter(|event| !event.subject.is_context()).map(|event| event.subject.to_string());
     let charts = [
-        ("Most frequent changes", top("outcome", events.iter().map(|event| event.outcome.clone()).collect(), in_words)),
+        (
+            "Most frequent changes",
+            top("outcome", events.iter().map(|event| event.outcome.to_string()).collect(), in_words),
+        ),
         ("Most changed subjects", top("subject", subjects.collect(), str::to_owned)),
         (
             "Most active principals",
-            top("principal", events.iter().map(|event| event.principal.clone()).collect(), str::to_owned),
+            top("principal", events.iter().map(|event| event.principal.to_string()).collect(), str::to_owned),
         ),
     ];
     Ok(html! {

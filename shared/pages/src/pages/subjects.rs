@@ -1,7 +1,7 @@
 //! The list of subjects, and the search.
 
 use crate::address::{Address, PageName};
-use crate::api::answers::{NamedVersion, StoredVersion, Summary};
+use crate::api::answers::{FoundVersion, StoredVersion, Summary};
 use crate::api::{Listed, found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{check_box, cursor_pager, select, state_filter, table};
@@ -85,7 +85,7 @@ fn is_everywhere(page: &Page<'_>) -> bool {
 /// A subject, and the version in which a search has found something.
 struct Hit {
     subject: Subject,
-    found: Option<NamedVersion>,
+    found: Option<FoundVersion>,
 }
 
 async fn results(page: &Page<'_>) -> Result<Markup, PageError> {
@@ -132,7 +132,7 @@ async fn search(page: &Page<'_>, words: &str, prefix: &str) -> Result<Listed<Hit
     let mut hits = Listed { items: Vec::new(), next: fields.given("cursor").map(str::to_owned) };
     for _ in 0..SEARCH_PAGES {
         let rest = search.clone().with("limit", ROWS - hits.items.len()).with_some("cursor", hits.next.take());
-        let Listed { items, next } = page.api.list::<NamedVersion>(rest).await?;
+        let Listed { items, next } = page.api.list::<FoundVersion>(rest).await?;
         hits.items.extend(items.into_iter().map(|found| Hit { subject: found.subject.clone(), found: Some(found) }));
         hits.next = next;
         if hits.next.is_none() || hits.items.len() >= ROWS {
@@ -196,7 +196,7 @@ fn cells(page: &Page<'_>, hit: &Hit, summary: &Summary, highest: Option<&StoredV
     ]
 }
 
-fn matches(page: &Page<'_>, found: &NamedVersion) -> Markup {
+fn matches(page: &Page<'_>, found: &FoundVersion) -> Markup {
     let more = found.match_count.saturating_sub(found.matches.len().min(SHOWN_MATCHES));
     html! {
         p.muted.matches {

@@ -107,7 +107,7 @@ fn actions(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup
             @if let Some(newer) = newer {
                 a.button.quiet rel="next" href=(beside(newer)) { "Newer" }
             }
-            @if stored.deleted {
+            @if stored.is_deleted() {
                 @if offers(Action::UndeleteVersion) && page.may_skip_approval(subject) {
                     a.button.quiet href=(to(PageName::Restore)) { "Restore" }
                 }

@@ -19,13 +19,15 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let (language, state) = (page.fields.text("language"), page.fields.text("state"));
     let list = Address::new("/schemas").with("subjectPrefix", ":*:").flag("deleted", !state.is_empty());
     let Listed { mut items, next } = within_limit(page, &list.with("cursor", page.fields.text("cursor"))).await?;
-    items.retain(|one| (one.deleted || state != "deleted") && [one.content.schema_type.name(), ""].contains(&language));
+    items.retain(|one| {
+        (one.is_deleted() || state != "deleted") && [one.content.schema_type.name(), ""].contains(&language)
+    });
     let row = |one: &StoredVersion| {
         [
             links::subject(page, &one.subject),
             html! {
                 (links::version(page, &one.subject, one.version))
-                @if one.deleted { " " (badge("deleted")) }
+                @if one.is_deleted() { " " (badge("deleted")) }
             },
             links::id(page, one.subject.context(), one.id),
             html! {

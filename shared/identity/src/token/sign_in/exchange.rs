@@ -65,6 +65,6 @@ async fn send(
 }
 
 async fn over_https(request: Request<String>, roots: Option<RootCertStore>) -> Result<Response<Vec<u8>>, String> {
-    let (head, body) = fetch::send(request, roots).await?.into_parts();
-    Ok(Response::from_parts(head, fetch::read(body, "an answer of tokenUrl").await?))
+    let response = fetch::send(request, roots).await;
+    Ok(response.map_err(|failure| fetch::reason(failure, "an answer of tokenUrl"))?.map(Vec::from))
 }

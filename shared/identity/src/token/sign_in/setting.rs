@@ -1,9 +1,10 @@
 //! The member `signIn` of an issuer.
 
 use super::client::{ClientSecret, PARAMETERS, SignInClient};
+use crate::read_secret_file;
 use crate::token::issuer::https_address;
-use crate::{read_roots, read_secret_file};
 use http::Uri;
+use registrar_net::read_roots;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;

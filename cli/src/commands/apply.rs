@@ -1,0 +1,48 @@
+//! `registrar apply`: registers what a folder has and a registry lacks.
+
+use super::import::Import;
+use crate::client::ServerFlags;
+use crate::failure::{Exit, Failure};
+use crate::flags::WorkerFlags;
+use crate::help::online;
+use crate::output::listed;
+use clap::Args;
+use registrar_transfer::{Application, SchemaFolder};
+use serde_json::json;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar apply schemas --dry-run --url http://localhost:8081"]))]
+pub(crate) struct Apply {
+    /// A folder for each subject, with files such as v1.avsc, as `registrar export --folder` writes them
+    folder: PathBuf,
+    /// Print the plan, and write nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Restore the folder with its ids, version numbers and modes, as `registrar import --from-folder` does
+    #[arg(long)]
+    keep_ids: bool,
+    #[command(flatten)]
+    workers: WorkerFlags,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+impl Apply {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        if self.keep_ids {
+            return Box::pin(Import::of_folder(self.folder, self.dry_run, self.workers, self.server).run()).await;
+        }
+        let folder = SchemaFolder::read(&self.folder)?;
+        let api = self.workers.open(&self.server.destination()?).await?;
+        let application = Application::new(&api, &folder);
+        let plan = application.plan().await?;
+        let refused = Application::refusals(&plan);
+        let summary = format!("changes: {}, refused: {refused}", plan.len() - refused);
+        self.server.output.print(&json!({ "plan": plan, "refused": refused }), &listed(&plan, &summary))?;
+        if refused > 0 {
+            return Err(Exit::Finding.because("nothing is written"));
+        }
+        if self.dry_run { Ok(()) } else { application.write(&plan).await }
+    }
+}

@@ -1,0 +1,39 @@
+//! `registrar config`.
+
+use crate::failure::Failure;
+use crate::flags::{ScopeFlags, level_parser};
+use crate::help::online;
+use clap::Args;
+use registrar_client::calls::Setting;
+use registrar_model::Level;
+use serde_json::{Map, Value};
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar config orders-value", "registrar config orders-value --level FULL --set normalize=true"]))]
+pub(crate) struct Config {
+    /// Set the compatibility level
+    #[arg(long, ignore_case = true, value_parser = level_parser(), conflicts_with = "reset")]
+    level: Option<Level>,
+    /// Set another member, such as normalize=true; a value is text unless it is true, false or an object; may be repeated
+    #[arg(long, value_name = "NAME=VALUE", value_parser = member, conflicts_with = "reset")]
+    set: Vec<(String, Value)>,
+    #[command(flatten)]
+    scope: ScopeFlags,
+}
+
+impl Config {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let level = self.level.map(|level| ("compatibility".to_owned(), level.name().into()));
+        let members: Map<_, _> = self.set.into_iter().chain(level).collect();
+        self.scope.change_and_show(Setting::Config, (!members.is_empty()).then(|| members.into()), false).await
+    }
+}
+
+fn member(text: &str) -> Result<(String, Value), String> {
+    let (name, value) = text.split_once('=').ok_or("not NAME=VALUE")?;
+    let is_json = value.starts_with('{') || matches!(value, "true" | "false");
+    Ok((
+        name.to_owned(),
+        if is_json { serde_json::from_str(value).map_err(|error| error.to_string())? } else { value.into() },
+    ))
+}

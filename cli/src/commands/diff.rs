@@ -1,0 +1,90 @@
+//! `registrar diff`.
+
+use crate::failure::{Exit, Failure};
+use crate::help::online;
+use crate::output::lines;
+use crate::sources::{LinkedSchema, SOURCE_HELP, SchemaSource, SourceFlags, check_comparable};
+use clap::{Args, ColorChoice};
+use registrar_formats::review::{Change, changes};
+use serde_json::json;
+use std::collections::BTreeSet;
+use std::io::IsTerminal;
+
+const RED: u8 = 31;
+const GREEN: u8 = 32;
+const YELLOW: u8 = 33;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar diff subject:orders-value@1 order.avsc"]))]
+pub(crate) struct Diff {
+    #[arg(help = SOURCE_HELP)]
+    old: SchemaSource,
+    /// The new version, in one of the same forms
+    new: SchemaSource,
+    #[arg(
+        long,
+        value_name = "WHEN",
+        default_value = "auto",
+        help = "With auto, a terminal gets colours unless NO_COLOR is set"
+    )]
+    color: ColorChoice,
+    /// End with status 3 if there is a change
+    #[arg(long)]
+    exit_code: bool,
+    #[command(flatten)]
+    sources: SourceFlags,
+}
+
+impl Diff {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let (old, new) = (self.sources.load(&self.old).await?, self.sources.load(&self.new).await?);
+        check_comparable(&old, &new)?;
+        let (mut values, mut text) = (Vec::new(), Vec::new());
+        for path in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
+            let found = between(old.get(path), new.get(path))?;
+            let file = Some(path.to_string_lossy()).filter(|file| !file.is_empty());
+            if file.is_some() && !found.is_empty() {
+                text.push(lines(&file));
+            }
+            text.extend(found.iter().map(|change| self.line(change)));
+            for Change { path, aspect, old, new } in found {
+                values.push(json!({"file": file, "path": path, "aspect": aspect, "old": old, "new": new}));
+            }
+        }
+        self.sources.server.output.show(&values.into(), &text.join("\n"))?;
+        if self.exit_code && !text.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
+    }
+
+    fn line(&self, change: &Change) -> String {
+        let (sign, colour, value) = match (&change.old, &change.new) {
+            (Some(old), Some(new)) => ('~', YELLOW, format!("{old} -> {new}")),
+            (Some(old), None) => ('-', RED, old.clone()),
+            (None, new) => ('+', GREEN, new.clone().unwrap_or_default()),
+        };
+        let aspect = change.aspect.as_ref().map(|aspect| format!(" ({aspect})")).unwrap_or_default();
+        let line = lines([format!("{sign} {}{aspect}: {value}", change.path)]);
+        if self.is_coloured() { format!("\x1b[{colour}m{line}\x1b[0m") } else { line }
+    }
+
+    fn is_coloured(&self) -> bool {
+        match self.color {
+            ColorChoice::Auto => {
+                std::io::stdout().is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|set| set.is_empty())
+            }
+            choice => choice == ColorChoice::Always,
+        }
+    }
+}
+
+fn between(old: Option<&LinkedSchema>, new: Option<&LinkedSchema>) -> Result<Vec<Change>, Failure> {
+    let language = |one: &LinkedSchema| one.own.schema_type.name().to_owned();
+    let Some((old, new)) = old.zip(new).filter(|(old, new)| old.own.schema_type == new.own.schema_type) else {
+        return Ok(vec![Change {
+            path: "(schema)".to_owned(),
+            aspect: None,
+            old: old.map(language),
+            new: new.map(language),
+        }]);
+    };
+    Ok(changes(&old.outline()?, &new.outline()?))
+}

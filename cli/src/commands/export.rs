@@ -1,0 +1,52 @@
+//! `registrar export`: `docs/guides/export.md`.
+
+use crate::client::ServerFlags;
+use crate::failure::{Exit, Failure};
+use crate::flags::WorkerFlags;
+use crate::help::online;
+use crate::output::{listed, note};
+use clap::{ArgGroup, Args};
+use registrar_transfer::Exported;
+use serde_json::json;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("form").required(true).multiple(true))]
+#[command(after_help = online(&["registrar export --bundle backup.jsonl --url http://localhost:8081", "registrar export --folder schemas --replace"]))]
+pub(crate) struct Export {
+    /// Write one file of JSON Lines with checksums, for `registrar import --from-bundle`
+    #[arg(long, value_name = "FILE", group = "form")]
+    bundle: Option<PathBuf>,
+    /// PEM file of the Ed25519 key that signs the bundle
+    #[arg(long, value_name = "FILE", requires = "bundle")]
+    signing_key: Option<PathBuf>,
+    /// Write a file for each version, for git and `registrar apply`
+    #[arg(long, value_name = "DIR", group = "form")]
+    folder: Option<PathBuf>,
+    /// Replace the files of an earlier export in the folder
+    #[arg(long, requires = "folder")]
+    replace: bool,
+    /// Also read a subject or context that has settings and no version; no registry lists these
+    #[arg(long, value_name = "SCOPE")]
+    also: Vec<String>,
+    #[command(flatten)]
+    workers: WorkerFlags,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+impl Export {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let Self { bundle, signing_key, folder, replace, also, workers, server } = self;
+        let export = registrar_transfer::Export { bundle, signing_key, folder, replace, also };
+        let exported = export.run(&workers.open(&server.destination()?).await?, note).await?;
+        let Exported { subjects, versions, settings, findings } = &exported;
+        let summary = format!("exported {subjects} subjects, {versions} versions, {settings} settings");
+        server.output.print(&json!(exported), &listed(findings, &summary))?;
+        if findings.is_empty() {
+            return Ok(());
+        }
+        Err(Exit::Finding
+            .because("an import will refuse these subjects; if the registry was being written to, export again"))
+    }
+}

@@ -1,0 +1,196 @@
+//! `registrar import`: `docs/guides/migrate.md`.
+
+use crate::client::{Destination, Profile, ServerFlags, aws_reader};
+use crate::failure::{Exit, Failure};
+use crate::flags::WorkerFlags;
+use crate::help::online;
+use crate::output::{Output, listed, note, table};
+use crate::shutdown::Signals;
+use clap::{ArgGroup, Args};
+use registrar_model::{ContextName, NamePattern};
+use registrar_transfer::{Comparison, ImportOptions, Mapping, Origin, Outcome, PlanSummary, Source};
+use serde_json::json;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+/// Stands before the variables of the source, so that it never gets the credentials of the target.
+const PREFIX: &str = "SOURCE_";
+const DEFAULT_STATE: &str = "registrar-import.json";
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar import --from https://old.example.com --url http://localhost:8081 --dry-run", "registrar import --from-bundle backup.jsonl"]))]
+pub(crate) struct Import {
+    /// Run the preflight, and write nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Follow the source until Ctrl-C or SIGTERM, with this pause between two rounds [default: 5]
+    #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "5", value_parser = seconds)]
+    watch: Option<Duration>,
+    /// The file that keeps the old modes until the import has ended
+    #[arg(long, value_name = "FILE", default_value = DEFAULT_STATE)]
+    state: PathBuf,
+    /// Give up an unfinished import: give the old modes back, and copy nothing more
+    #[arg(long, group = "origin", conflicts_with_all = ["dry_run", "watch"])]
+    abandon: bool,
+    #[command(flatten)]
+    workers: WorkerFlags,
+    #[command(flatten)]
+    source: SourceFlags,
+    #[command(flatten)]
+    mapping: MappingFlags,
+    #[command(flatten)]
+    target: ServerFlags,
+}
+
+fn seconds(text: &str) -> Result<Duration, &'static str> {
+    text.parse().ok().and_then(|seconds| Duration::try_from_secs_f64(seconds).ok()).ok_or("give a number of seconds")
+}
+
+#[derive(Args, Debug, Default)]
+#[command(next_help_heading = "Source", group = ArgGroup::new("origin").required(true))]
+struct SourceFlags {
+    #[arg(long, value_name = "URL", group = "origin")]
+    #[arg(help = "A Confluent-compatible registry; the variables for its credentials begin with SOURCE_")]
+    from: Option<String>,
+    /// The registry of this profile
+    #[arg(long, value_name = "NAME", group = "origin")]
+    from_profile: Option<String>,
+    /// The records of a `_schemas` topic with their keys, one on a line
+    #[arg(long, value_name = "FILE", group = "origin", conflicts_with = "watch")]
+    from_topic_dump: Option<PathBuf>,
+    /// A bundle of `registrar export`
+    #[arg(long, value_name = "FILE", group = "origin", conflicts_with = "watch")]
+    from_bundle: Option<PathBuf>,
+    /// A folder of `registrar export`
+    #[arg(long, value_name = "DIR", group = "origin", conflicts_with = "watch")]
+    from_folder: Option<PathBuf>,
+    /// A registry of AWS Glue, with the usual AWS credentials and region
+    #[arg(long, value_name = "REGISTRY", group = "origin", requires = "id_table")]
+    from_glue: Option<String>,
+    /// The CSV file that gets the id of each UUID of Glue
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["from", "from_profile", "from_topic_dump", "from_bundle", "from_folder"])]
+    id_table: Option<PathBuf>,
+    /// PEM file of the Ed25519 key whose signature the bundle must have
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["from", "from_profile", "from_topic_dump", "from_glue", "from_folder"])]
+    public_key: Option<PathBuf>,
+    /// Also read a subject or context that has settings and no version; no registry lists these
+    #[arg(long, value_name = "SCOPE")]
+    also: Vec<String>,
+    /// Go on if the target stores a text in another form, which changes its guid
+    #[arg(long)]
+    accept_new_guids: bool,
+}
+
+#[derive(Args, Debug, Default)]
+#[command(next_help_heading = "Names, and what is left out")]
+struct MappingFlags {
+    /// Leave out a subject of the source with its settings; a `*` at the end stands for any text
+    #[arg(long, value_name = "SUBJECT", value_parser = Mapping::pattern)]
+    skip: Vec<NamePattern>,
+    /// A file with one value of --skip on each line
+    #[arg(long, value_name = "FILE")]
+    skip_file: Option<PathBuf>,
+    /// Leave the configuration of a scope of the target as it is; `:.:` is the top level, `*` is every scope
+    #[arg(long, value_name = "SCOPE", value_parser = Mapping::pattern)]
+    keep_config: Vec<NamePattern>,
+    /// Leave the mode of a scope of the target as it is; scopes are written as for --keep-config
+    #[arg(long, value_name = "SCOPE", value_parser = Mapping::pattern)]
+    keep_mode: Vec<NamePattern>,
+    /// Give a subject another name; `old-*=new-*` changes a prefix; the first rule that fits counts
+    #[arg(long, value_name = "OLD=NEW", value_parser = renaming)]
+    rename: Vec<(NamePattern, NamePattern)>,
+    /// Put the subjects of a context into another, after --rename; `.` is the default context
+    #[arg(long, value_name = "OLD=NEW", value_parser = contexts)]
+    map_context: Vec<(ContextName, ContextName)>,
+}
+
+fn renaming(text: &str) -> Result<(NamePattern, NamePattern), String> {
+    let sides = text.split_once('=').filter(|(old, new)| old.ends_with('*') == new.ends_with('*'));
+    let (old, new) = sides.ok_or("write OLD=NEW or OLD*=NEW*")?;
+    Ok((Mapping::pattern(old)?, Mapping::pattern(new)?))
+}
+
+fn contexts(text: &str) -> Result<(ContextName, ContextName), &'static str> {
+    let context = |name| ContextName::parse_lenient(name).filter(|context| !context.is_global());
+    text.split_once('=').and_then(|(old, new)| context(old).zip(context(new))).ok_or("write two contexts, as in .=.old")
+}
+
+impl Import {
+    pub(super) fn of_folder(folder: PathBuf, dry_run: bool, workers: WorkerFlags, target: ServerFlags) -> Self {
+        let (source, mapping) =
+            (SourceFlags { from_folder: Some(folder), ..SourceFlags::default() }, MappingFlags::default());
+        Self { dry_run, watch: None, state: DEFAULT_STATE.into(), abandon: false, workers, source, mapping, target }
+    }
+
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let (output, MappingFlags { skip, skip_file, keep_config, keep_mode, rename, map_context }) =
+            (self.target.output, self.mapping);
+        let mapping = Mapping { skip, skip_file, keep_config, keep_mode, rename, map_context };
+        let options = ImportOptions { dry_run: self.dry_run, watch: self.watch, state: self.state, mapping, note };
+        let import = registrar_transfer::Import::open(self.workers.open(&self.target.destination()?).await?, options)?;
+        if self.abandon {
+            let released = import.abandon().await?;
+            return output.print(&json!({ "released": released }), &format!("{released} subjects have their old mode"));
+        }
+        let source = self.source.open(self.workers).await?;
+        let listen = || {
+            let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
+            Ok(async move || signals.wait().await)
+        };
+        let began = Instant::now();
+        match Box::pin(import.run(source, listen)).await? {
+            Outcome::Planned(plan) => print_plan(output, &plan),
+            Outcome::Copied(comparison) => print_comparison(output, &comparison, began.elapsed()),
+        }
+    }
+}
+
+impl SourceFlags {
+    async fn open(self, workers: WorkerFlags) -> Result<Source, Failure> {
+        let profile = || Profile::choose(self.from.as_deref(), self.from_profile.as_deref(), PREFIX);
+        let origin = if let Some(path) = &self.from_topic_dump {
+            Origin::topic_dump(path)?
+        } else if let Some(path) = &self.from_bundle {
+            Origin::bundle(path, self.public_key.as_deref())?
+        } else if let Some(path) = &self.from_folder {
+            Origin::folder(path)?
+        } else if let Some(registry) = &self.from_glue {
+            Origin::glue(registry, aws_reader("glue", profile()?).await?, workers.workers())
+        } else {
+            Origin::server(workers.open(&Destination::Server(profile()?)).await?, &self.also)
+        };
+        Ok(Source { origin, accepts_new_guids: self.accept_new_guids, id_table: self.id_table })
+    }
+}
+
+fn print_plan(output: Output, plan: &PlanSummary) -> Result<(), Failure> {
+    let PlanSummary { versions, deletes, settings, conflicts } = plan;
+    let summary = format!(
+        "to write: {versions} versions, {deletes} deletes, {settings} settings; conflicts: {}",
+        conflicts.len()
+    );
+    output.print(&json!(plan), &listed(conflicts, &summary))?;
+    if conflicts.is_empty() {
+        return Ok(());
+    }
+    Err(Exit::Finding
+        .because("nothing is written; ways out: --map-context, --rename, --skip, --keep-config, --keep-mode"))
+}
+
+fn print_comparison(output: Output, comparison: &Comparison, time: Duration) -> Result<(), Failure> {
+    let Comparison { counts, differences, written } = comparison;
+    let (seconds, rate) = (time.as_secs_f64(), *written as u128 * 1_000 / time.as_millis().max(1));
+    let mut rows = vec![["COMPARED", "SOURCE", "EQUAL ON TARGET"].map(str::to_owned)];
+    rows.extend(
+        counts.iter().map(|(&name, count)| [name.to_owned(), count.source.to_string(), count.equal.to_string()]),
+    );
+    let summary = format!(
+        "{}\ncopied {written} versions in {seconds:.1} s, {rate} a second; differences: {}",
+        table(&rows),
+        differences.len()
+    );
+    let mut answer = json!(comparison);
+    answer["seconds"] = seconds.into();
+    output.print(&answer, &listed(differences, &summary))?;
+    if differences.is_empty() { Ok(()) } else { Err(Exit::Finding.because("the target differs from the source")) }
+}

@@ -1,0 +1,158 @@
+//! `registrar keys`: the routes below `/x/keys`.
+
+use crate::client::ClientFlags;
+use crate::failure::Failure;
+use crate::help::online;
+use crate::output::{Output, date_time, lines, note, plain, table};
+use clap::{Args, Subcommand};
+use registrar_access::Grant;
+use registrar_api::Key;
+use registrar_client::{Transport, Whole, calls};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar keys create --principal admin --role administrator --data registrar-data"]))]
+pub(crate) struct Keys {
+    #[command(subcommand)]
+    command: KeysCommand,
+    #[command(flatten)]
+    flags: ClientFlags,
+}
+
+#[derive(Debug, Subcommand)]
+enum KeysCommand {
+    /// Create a key and print it; it is shown only this once
+    #[command(after_help = online(&["registrar keys create --principal ci --role 'developer=orders-*' --expires-in-days 90"]))]
+    Create(NewKey),
+    /// List the keys, without their secrets
+    #[command(after_help = online(&["registrar keys list"]))]
+    List,
+    /// Give a key a new secret and print the new key
+    #[command(after_help = online(&["registrar keys rotate 0123456789abcdef --grace-seconds 3600"]))]
+    Rotate {
+        /// Id of the key, as in the list
+        id: String,
+        /// Keep the old secret valid for this time
+        #[arg(long, value_name = "SECONDS", default_value_t = 0)]
+        grace_seconds: u32,
+        /// Set a new expiry, counted from now
+        #[arg(long, value_name = "DAYS")]
+        expires_in_days: Option<u32>,
+    },
+    /// Delete a key
+    #[command(after_help = online(&["registrar keys revoke 0123456789abcdef"]))]
+    Revoke {
+        /// Id of the key, as in the list
+        id: String,
+    },
+}
+
+#[derive(Debug, Args)]
+struct NewKey {
+    /// Who uses the key; grants and audit events call it key:NAME
+    #[arg(long, value_name = "NAME")]
+    principal: String,
+    /// viewer, developer, operator or administrator, with an optional pattern: 'developer=orders-*'; may be repeated
+    #[arg(long = "role", value_name = "ROLE[=PATTERN]")]
+    roles: Vec<Grant>,
+    /// Group of the principal; may be repeated
+    #[arg(long = "group", value_name = "NAME")]
+    groups: Vec<String>,
+    /// Attribute that own policies read as a tag; may be repeated
+    #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = attribute)]
+    attributes: Vec<(String, String)>,
+    /// What the key is for
+    #[arg(long, value_name = "TEXT")]
+    description: Option<String>,
+    /// Lifetime of the key; without it the key does not expire
+    #[arg(long, value_name = "DAYS")]
+    expires_in_days: Option<u32>,
+}
+
+impl Keys {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let (flags, output) = (&self.flags, self.flags.server.output);
+        match self.command {
+            KeysCommand::Create(key) => {
+                let client = flags.destination()?.open_or_create().await?;
+                print_key(&client.call(calls::create_key(key.body()).whole()).await?, output)
+            }
+            KeysCommand::List => print_list(&flags.open().await?.call(calls::keys().whole()).await?, output),
+            KeysCommand::Rotate { id, grace_seconds, expires_in_days } => {
+                let body = json!({"graceSeconds": grace_seconds, "expiresInSeconds": expires_in_days.map(seconds)});
+                let call = calls::rotate_key(checked_id(&id)?, body).whole();
+                print_key(&flags.open().await?.call(call).await?, output)
+            }
+            KeysCommand::Revoke { id } => {
+                let call = calls::revoke_key(checked_id(&id)?);
+                flags.open().await?.call(call).await?;
+                note(&format!("key {id} is revoked"));
+                Ok(())
+            }
+        }
+    }
+}
+
+impl NewKey {
+    fn body(self) -> Value {
+        json!({
+            "principal": self.principal,
+            "roles": self.roles.iter().map(Grant::to_string).collect::<Vec<_>>(),
+            "groups": self.groups,
+            "attributes": BTreeMap::from_iter(self.attributes),
+            "description": self.description.unwrap_or_default(),
+            "expiresInSeconds": self.expires_in_days.map(seconds),
+        })
+    }
+}
+
+/// Keeps a whole key out of the URL, and so out of logs. This is no value parser, since clap would print the value.
+pub(crate) fn checked_id(id: &str) -> Result<&str, &'static str> {
+    let is_id = id.len() == 16 && id.bytes().all(|digit| digit.is_ascii_hexdigit());
+    is_id.then_some(id).ok_or("the id of a key is the 16 digits after rk_; `registrar keys list` shows it")
+}
+
+fn attribute(text: &str) -> Result<(String, String), &'static str> {
+    text.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned())).ok_or("not NAME=VALUE")
+}
+
+fn seconds(days: u32) -> u64 {
+    u64::from(days) * 86_400
+}
+
+fn print_key(Whole { typed, json }: &Whole<Key<'_>>, output: Output) -> Result<(), Failure> {
+    output.print(json, &lines([typed.key.as_ref().ok_or("the answer has no key; check the URL")?]))?;
+    let id = lines([&typed.id]);
+    note(&format!(
+        "key {id} is shown only this once; for HTTP Basic the user is {id}, the password its last 64 digits"
+    ));
+    Ok(())
+}
+
+fn print_list(Whole { typed, json }: &Whole<Vec<Key<'_>>>, output: Output) -> Result<(), Failure> {
+    let mut rows = vec![
+        ["ID", "PRINCIPAL", "ROLES", "GROUPS", "CREATED", "EXPIRES", "LAST USED", "DESCRIPTION"].map(String::from),
+    ];
+    for key in typed {
+        let [created, expires, last_used] = [Some(key.created), key.expires, key.last_used].map(day);
+        let cells = [
+            json!(key.id),
+            json!(key.principal),
+            json!(key.roles),
+            json!(key.groups),
+            created,
+            expires,
+            last_used,
+            json!(key.description),
+        ];
+        rows.push(cells.each_ref().map(plain));
+    }
+    output.print(json, &table(&rows))
+}
+
+/// Returns the day in UTC of a time in milliseconds, or the number if it is beyond the calendar.
+fn day(millis: Option<u64>) -> Value {
+    let time = millis.and_then(date_time);
+    time.as_ref().and_then(|time| time.split_once('T')).map_or(json!(millis), |(day, _)| json!(day))
+}

@@ -1,0 +1,58 @@
+//! `registrar lint`.
+
+use crate::failure::Failure;
+use crate::help::online;
+use crate::review::history::{History, HistoryFlags};
+use crate::review::report::{Finding, ReportFormat, SchemaReport, conclude};
+use crate::sources::LinkedSchema;
+use crate::sources::registered::Depth;
+use clap::Args;
+use clap::builder::PossibleValuesParser;
+use registrar_formats::review::{LintRule, lint, outline};
+use strum::VariantNames;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar lint order.proto --git origin/main"]))]
+pub(crate) struct Lint {
+    /// Do not report this rule; may be repeated
+    #[arg(long, value_name = "RULE", value_parser = PossibleValuesParser::new(LintRule::VARIANTS))]
+    allow: Vec<String>,
+    /// Do not report this type or field, such as Order.note; may be repeated
+    #[arg(long, value_name = "PATH")]
+    ignore: Vec<String>,
+    /// With github, findings are annotations of a workflow run
+    #[arg(long, default_value = "text", conflicts_with = "output")]
+    format: ReportFormat,
+    #[command(flatten)]
+    history: HistoryFlags,
+}
+
+impl Lint {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        // Records of soft-deleted versions are still in topics.
+        let histories = self.history.load(Depth::WithDeleted).await?;
+        let reports = histories.into_iter().map(|history| self.judge(history)).collect::<Result<Vec<_>, _>>()?;
+        conclude(&reports, self.format, self.history.sources.server.output)
+    }
+
+    fn judge(&self, History { new, mut earlier }: History) -> Result<SchemaReport, Failure> {
+        let outlined = match new.validated().and_then(|schema| outline(&schema)) {
+            Ok(outlined) => outlined,
+            Err(error) => return Ok(SchemaReport::invalid(&new.own.label, &error)),
+        };
+        // A version that is registered or committed already is not its own predecessor.
+        earlier.pop_back_if(|last| last.has_texts_of(&new));
+        let outlines = earlier.iter().map(LinkedSchema::outline).collect::<Result<Vec<_>, _>>()?;
+        let lints = lint(&outlines, &outlined).into_iter().filter(|one| !self.ignore.contains(&one.path));
+        let findings = lints.map(|one| Finding {
+            kind: one.rule.into(),
+            path: Some(one.path),
+            against: one.earlier.map(|index| earlier[index].own.label.clone()),
+            message: one.message,
+            ..Finding::default()
+        });
+        let findings: Vec<_> = findings.filter(|one| !self.allow.iter().any(|rule| rule == one.kind)).collect();
+        let verdict = if findings.is_empty() { "clean" } else { "flawed" };
+        Ok(SchemaReport { source: new.own.label, verdict, findings, ..SchemaReport::default() })
+    }
+}

@@ -1,0 +1,20 @@
+//! `registrar lookup`.
+
+use crate::failure::Failure;
+use crate::flags::Submission;
+use crate::help::online;
+use clap::Args;
+use registrar_client::calls;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar lookup orders-value order.avsc"]))]
+pub(crate) struct Lookup {
+    #[command(flatten)]
+    submission: Submission,
+}
+
+impl Lookup {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        self.submission.send(calls::look_up).await
+    }
+}

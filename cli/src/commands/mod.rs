@@ -1,0 +1,127 @@
+//! The commands other than `serve` and `upgrade`.
+//!
+//! To add one, write a file with a struct that derives `clap::Args`, has examples in `after_help` and has
+//! `run(self) -> Result<(), Failure>`. It flattens `client::ServerFlags` if it calls a registry. Then add a variant and an arm here.
+
+mod apply;
+mod auth;
+mod backup;
+mod check;
+mod completions;
+mod config;
+mod contexts;
+mod decode;
+mod delete;
+mod diff;
+mod encode;
+mod export;
+mod get;
+mod health;
+mod import;
+mod infer;
+mod inspect;
+mod keys;
+mod lint;
+mod lookup;
+mod man;
+mod mode;
+mod register;
+mod stats;
+mod subjects;
+mod verify;
+mod versions;
+
+use crate::failure::Failure;
+use clap::Subcommand;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ToolCommand {
+    /// Copy another registry, a topic dump or an export into a registry, with the same ids
+    Import(Box<import::Import>),
+    /// Write all schemas and settings to a bundle, or to a folder for git
+    Export(export::Export),
+    /// Register the schemas of a folder that a registry lacks
+    Apply(apply::Apply),
+    /// Check the invariants of a registry
+    Verify(verify::Verify),
+    /// Say whether the registry answers and accepts the credentials
+    Health(health::Health),
+    /// List the subjects
+    Subjects(subjects::Subjects),
+    /// List the versions of a subject
+    Versions(versions::Versions),
+    /// List the contexts
+    Contexts(contexts::Contexts),
+    /// Print a schema
+    Get(get::Get),
+    /// Register a schema under a subject
+    Register(register::Register),
+    /// Find the id and version of a schema in a subject
+    Lookup(lookup::Lookup),
+    /// Delete a subject or a version
+    Delete(delete::Delete),
+    /// Show or change the compatibility level and other settings
+    Config(config::Config),
+    /// Show or change the mode
+    Mode(mode::Mode),
+    /// Check compatibility with a subject, or offline with files, folders or git revisions
+    Check(check::Check),
+    /// Find mistakes that a compatibility check lets through
+    Lint(lint::Lint),
+    /// Show what changed between two schemas or folders, field by field
+    Diff(diff::Diff),
+    /// Show the name, fields and fingerprints of a schema
+    Inspect(inspect::Inspect),
+    /// Copy a data folder as it is at one moment, also while a server uses it
+    Backup(backup::Backup),
+    /// Turn JSON into Kafka messages in the wire format
+    Encode(encode::Encode),
+    /// Turn Kafka messages, or a hex dump of one, into JSON
+    Decode(decode::Decode),
+    /// Make a schema from JSON samples, or from the description of a table
+    Infer(infer::Infer),
+    /// Create, list, rotate and revoke API keys
+    Keys(keys::Keys),
+    /// Show how many subjects, versions and schemas a registrar has
+    Stats(stats::Stats),
+    /// Find out who may do what
+    Auth(auth::Auth),
+    /// Print the completions for a shell
+    Completions(completions::Completions),
+    /// Print or write the man pages
+    Man(man::Man),
+}
+
+impl ToolCommand {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        match self {
+            Self::Import(command) => Box::pin(command.run()).await,
+            Self::Export(command) => Box::pin(command.run()).await,
+            Self::Apply(command) => Box::pin(command.run()).await,
+            Self::Verify(command) => Box::pin(command.run()).await,
+            Self::Health(command) => command.run().await,
+            Self::Subjects(command) => command.run().await,
+            Self::Versions(command) => command.run().await,
+            Self::Contexts(command) => command.run().await,
+            Self::Get(command) => command.run().await,
+            Self::Register(command) => command.run().await,
+            Self::Lookup(command) => command.run().await,
+            Self::Delete(command) => command.run().await,
+            Self::Config(command) => command.run().await,
+            Self::Mode(command) => command.run().await,
+            Self::Check(command) => command.run().await,
+            Self::Lint(command) => command.run().await,
+            Self::Diff(command) => command.run().await,
+            Self::Inspect(command) => command.run().await,
+            Self::Completions(command) => command.run(),
+            Self::Man(command) => command.run(),
+            Self::Backup(command) => command.run(),
+            Self::Encode(command) => command.run().await,
+            Self::Decode(command) => command.run().await,
+            Self::Infer(command) => command.run().await,
+            Self::Keys(command) => command.run().await,
+            Self::Stats(command) => command.run().await,
+            Self::Auth(command) => command.run().await,
+        }
+    }
+}

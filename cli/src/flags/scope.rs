@@ -1,0 +1,63 @@
+//! What `config`, `mode` and `check` share: the scope of a setting, and the setting that holds there.
+
+use crate::client::ServerFlags;
+use crate::failure::{Exit, Failure};
+use crate::output::facts;
+use crate::sources::SubjectName;
+use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use registrar_client::calls::{self, Setting};
+use registrar_client::{RegistryClient, Transport};
+use registrar_model::Level;
+use serde_json::Value;
+
+#[derive(Debug, Args)]
+pub(crate) struct ScopeFlags {
+    /// A subject, or a context such as :.team: [default: the registry]
+    subject: Option<SubjectName>,
+    /// Remove the setting, so that the inherited one holds
+    #[arg(long)]
+    reset: bool,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+impl ScopeFlags {
+    pub(crate) async fn change_and_show(
+        &self,
+        setting: Setting,
+        change: Option<Value>,
+        force: bool,
+    ) -> Result<(), Failure> {
+        let (client, subject) = (self.server.open().await?, self.subject.as_ref());
+        let scope = subject.map(ToString::to_string).unwrap_or_default();
+        if self.reset {
+            client.call(calls::reset(setting, scope)).await?;
+        } else if let Some(change) = change {
+            client.call(calls::set(setting, scope, change).flag("force", force)).await?;
+        }
+        let answer = in_effect(&client, setting, subject).await?;
+        let names = answer.as_object().ok_or("the answer is no object; check the URL")?.keys();
+        self.server.output.show(&answer, &facts(&answer, names.map(String::as_str)))
+    }
+}
+
+/// Reads the setting that holds for a subject. Older registries ignore `defaultToGlobal`.
+pub(crate) async fn in_effect(
+    client: &RegistryClient,
+    setting: Setting,
+    subject: Option<&SubjectName>,
+) -> Result<Value, Failure> {
+    if let Some(subject) = subject {
+        match client.call(calls::setting(setting, subject).flag("defaultToGlobal", true)).await {
+            Err(failure) if failure.exit == Exit::NotFound => {}
+            answer => return answer,
+        }
+    }
+    client.call(calls::setting(setting, "")).await
+}
+
+pub(crate) fn level_parser() -> impl TypedValueParser<Value = Level> {
+    PossibleValuesParser::new(Level::ALL.iter().map(|level| level.name()))
+        .try_map(|name| Level::parse(&name.to_uppercase()).ok_or("not a level"))
+}

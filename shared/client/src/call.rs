@@ -1,0 +1,104 @@
+//! A request with the type of its answer.
+
+use crate::text::encoded;
+use http::Method;
+use serde::de::{DeserializeOwned, Error};
+use serde::{Deserialize, Deserializer};
+use serde_json::Value;
+use std::fmt::Display;
+use std::marker::PhantomData;
+
+/// A request whose successful answer is a `T`. It has no `Debug`, since a body may be sensitive.
+#[must_use]
+pub struct Call<T> {
+    /// The method.
+    pub method: Method,
+    /// The encoded path with its query, below the base of the registry.
+    pub path: String,
+    /// The JSON of the body.
+    pub body: Option<Value>,
+    answer: PhantomData<fn() -> T>,
+}
+
+impl<T> Call<T> {
+    /// Returns a call of a path that is encoded already.
+    pub fn new(method: Method, path: impl Into<String>, body: Option<Value>) -> Self {
+        Self { method, path: path.into(), body, answer: PhantomData }
+    }
+
+    /// Adds a parameter to the query.
+    pub fn with(mut self, name: &str, value: impl Display) -> Self {
+        let separator = if self.path.contains('?') { "&" } else { "?" };
+        self.path.extend([separator, name, "=", &encoded(value)]);
+        self
+    }
+
+    /// Adds a parameter once for each value, so not at all for `None`.
+    pub fn with_each(self, name: &str, values: impl IntoIterator<Item = impl Display>) -> Self {
+        values.into_iter().fold(self, |call, value| call.with(name, value))
+    }
+
+    /// Adds a parameter if it is true.
+    pub fn flag(self, name: &str, is_set: bool) -> Self {
+        self.with_each(name, is_set.then_some(true))
+    }
+
+    /// Reads the answer as another type: one that needs fewer members, or one that is made from `T`.
+    pub fn read_as<U>(self) -> Call<U> {
+        Call::new(self.method, self.path, self.body)
+    }
+
+    /// Keeps the JSON of the answer beside its type.
+    pub fn whole(self) -> Call<Whole<T>> {
+        self.read_as()
+    }
+}
+
+impl<T> Clone for Call<T> {
+    fn clone(&self) -> Self {
+        Self::new(self.method.clone(), &self.path, self.body.clone())
+    }
+}
+
+/// An answer with all that the registry has sent, also the members that registrar does not know.
+pub struct Whole<T> {
+    /// The answer without `metadata` and `ruleSet`. Registries differ in these, and a client only passes them on.
+    pub typed: T,
+    /// The answer as it has arrived.
+    pub json: Value,
+}
+
+impl<'de, T: DeserializeOwned> Deserialize<'de> for Whole<T> {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
+        let mut json = Value::deserialize(input)?;
+        let passed_on = ["metadata", "ruleSet"].map(|name| (name, json.get_mut(name).map(Value::take)));
+        let typed = T::deserialize(&json).map_err(D::Error::custom)?;
+        for (name, value) in passed_on {
+            if let Some(value) = value {
+                json[name] = value;
+            }
+        }
+        Ok(Self { typed, json })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::calls;
+    use registrar_api::Schema;
+
+    #[test]
+    fn names_and_values_are_encoded() {
+        let call = calls::version(":.a:b/c", "latest").flag("deleted", false).with_each("tag", ["x y", "&"]);
+        assert_eq!(call.path, "/subjects/%3A.a%3Ab%2Fc/versions/latest?tag=x%20y&tag=%26");
+    }
+
+    #[test]
+    fn a_whole_answer_keeps_what_its_type_lacks() {
+        let text = r#"{"id":7,"metadata":{"properties":{"a":null}},"ruleSet":{"later":[1]},"vendor":true,"version":2}"#;
+        let Whole::<Schema<'_>> { typed, json } = serde_json::from_str(text).unwrap();
+        assert_eq!((typed.id, typed.version, &*typed.schema_type), (7, 2, "AVRO"));
+        assert_eq!(json.to_string(), text);
+    }
+}

@@ -1,0 +1,204 @@
+//! The calls of the REST API, each with the type of its answer. [`Call::with`] adds the parameters of a query.
+
+use crate::Call;
+use crate::text::encoded;
+use http::Method;
+use registrar_api::{
+    Association, CompatibilityCheckResponse, Context, ContextId, Explanation, ExtendedSchema, Key,
+    RegisterSchemaResponse, Schema, SchemaRegistryDeployment, SchemaString, Stats, SubjectSummary, VersionState,
+};
+use serde::de::IgnoredAny;
+use serde_json::{Value, json};
+use std::fmt::Display;
+
+/// What the registry, a context and a subject can each have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Setting {
+    /// The configuration, with the compatibility level.
+    Config,
+    /// The mode.
+    Mode,
+}
+
+impl Setting {
+    fn path(self, scope: impl Display) -> String {
+        let collection = match self {
+            Self::Config => "config",
+            Self::Mode => "mode",
+        };
+        format!("/{collection}/{}", encoded(scope)).trim_end_matches('/').to_owned()
+    }
+}
+
+/// Lists the subjects.
+pub fn subjects() -> Call<Vec<String>> {
+    Call::new(Method::GET, "/subjects", None)
+}
+
+/// Sums up the versions and settings of a subject. Only in registrar.
+pub fn summary(subject: impl Display) -> Call<SubjectSummary<'static>> {
+    Call::new(Method::GET, format!("/subjects/{}", encoded(subject)), None)
+}
+
+/// Finds a schema in a subject.
+pub fn look_up(subject: impl Display, body: Value) -> Call<Schema<'static>> {
+    Call::new(Method::POST, format!("/subjects/{}", encoded(subject)), Some(body))
+}
+
+/// Deletes a subject, and names its versions.
+pub fn delete_subject(subject: impl Display) -> Call<Vec<u32>> {
+    Call::new(Method::DELETE, format!("/subjects/{}", encoded(subject)), None)
+}
+
+/// Lists the versions of a subject.
+pub fn versions(subject: impl Display) -> Call<Vec<u32>> {
+    Call::new(Method::GET, format!("/subjects/{}/versions", encoded(subject)), None)
+}
+
+/// Registers a schema.
+pub fn register(subject: impl Display, body: Value) -> Call<RegisterSchemaResponse<'static>> {
+    Call::new(Method::POST, format!("/subjects/{}/versions", encoded(subject)), Some(body))
+}
+
+/// Reads a version by its number, or `latest`.
+pub fn version(subject: impl Display, version: impl Display) -> Call<Schema<'static>> {
+    Call::new(Method::GET, format!("/subjects/{}/versions/{}", encoded(subject), encoded(version)), None)
+}
+
+/// Deletes a version, and names it.
+pub fn delete_version(subject: impl Display, version: impl Display) -> Call<u32> {
+    Call::new(Method::DELETE, format!("/subjects/{}/versions/{}", encoded(subject), encoded(version)), None)
+}
+
+/// Lists the ids of the schemas that refer to a version.
+pub fn referenced_by(subject: impl Display, version: impl Display) -> Call<Vec<u32>> {
+    Call::new(Method::GET, format!("/subjects/{}/versions/{}/referencedby", encoded(subject), encoded(version)), None)
+}
+
+/// Reads the state of a version. Only in registrar.
+pub fn state(subject: impl Display, version: impl Display) -> Call<VersionState<'static>> {
+    Call::new(Method::GET, format!("/subjects/{}/versions/{}/state", encoded(subject), encoded(version)), None)
+}
+
+/// Sets the state of a version. Only in registrar.
+pub fn set_state(subject: impl Display, version: impl Display, state: &str) -> Call<VersionState<'static>> {
+    Call::new(
+        Method::PUT,
+        format!("/subjects/{}/versions/{}/state", encoded(subject), encoded(version)),
+        Some(json!({ "state": state })),
+    )
+}
+
+/// Takes the soft delete of a version back. Only in registrar.
+pub fn undelete(subject: impl Display, version: impl Display) -> Call<IgnoredAny> {
+    Call::new(
+        Method::POST,
+        format!("/subjects/{}/versions/{}/undelete", encoded(subject), encoded(version)),
+        Some(json!({})),
+    )
+}
+
+/// Checks a schema against the versions that the level of a subject names, with the reasons.
+pub fn check_compatibility(subject: impl Display, body: Value) -> Call<CompatibilityCheckResponse<'static>> {
+    Call::new(Method::POST, format!("/compatibility/subjects/{}/versions?verbose=true", encoded(subject)), Some(body))
+}
+
+/// Lists versions with their texts.
+pub fn schemas() -> Call<Vec<ExtendedSchema<'static>>> {
+    Call::new(Method::GET, "/schemas", None)
+}
+
+/// Reads a schema by its id.
+pub fn schema_by_id(id: u32) -> Call<SchemaString<'static>> {
+    Call::new(Method::GET, format!("/schemas/ids/{id}"), None)
+}
+
+/// Reads a schema by its guid.
+pub fn schema_by_guid(guid: impl Display) -> Call<SchemaString<'static>> {
+    Call::new(Method::GET, format!("/schemas/guids/{}", encoded(guid)), None)
+}
+
+/// Lists the id of a schema in each context that has it.
+pub fn ids_of_guid(guid: impl Display) -> Call<Vec<ContextId<'static>>> {
+    Call::new(Method::GET, format!("/schemas/guids/{}/ids", encoded(guid)), None)
+}
+
+/// Reads a setting as JSON, since its readers show or copy every member. The empty scope is the top level.
+pub fn setting(setting: Setting, scope: impl Display) -> Call<Value> {
+    Call::new(Method::GET, setting.path(scope), None)
+}
+
+/// Changes a setting.
+pub fn set(setting: Setting, scope: impl Display, body: Value) -> Call<IgnoredAny> {
+    Call::new(Method::PUT, setting.path(scope), Some(body))
+}
+
+/// Removes a setting, so that the inherited one holds.
+pub fn reset(setting: Setting, scope: impl Display) -> Call<IgnoredAny> {
+    Call::new(Method::DELETE, setting.path(scope), None)
+}
+
+/// Lists the contexts.
+pub fn contexts() -> Call<Vec<String>> {
+    Call::new(Method::GET, "/contexts", None)
+}
+
+/// Reads the record of a context. Only in registrar.
+pub fn context(name: impl Display) -> Call<Context<'static>> {
+    Call::new(Method::GET, format!("/contexts/{}", encoded(name)), None)
+}
+
+/// Creates a context, or describes it. Only in registrar.
+pub fn create_context(body: Value) -> Call<IgnoredAny> {
+    Call::new(Method::POST, "/contexts", Some(body))
+}
+
+/// Lists the associations of all resources.
+pub fn associations() -> Call<Vec<Association<'static>>> {
+    Call::new(Method::GET, "/associations/resources/-/-", None)
+}
+
+/// Creates associations, and changes none that exists.
+pub fn associate(body: Value) -> Call<IgnoredAny> {
+    Call::new(Method::POST, "/associations", Some(body))
+}
+
+/// Lists the names of the KEKs.
+pub fn keks() -> Call<Vec<String>> {
+    Call::new(Method::GET, "/dek-registry/v1/keks", None)
+}
+
+/// Reads how the server is deployed.
+pub fn deployment() -> Call<SchemaRegistryDeployment<'static>> {
+    Call::new(Method::GET, "/v1/metadata/deployment", None)
+}
+
+/// Reads the counts. Only in registrar.
+pub fn stats() -> Call<Stats> {
+    Call::new(Method::GET, "/stats", None)
+}
+
+/// Lists the API keys. Only in registrar.
+pub fn keys() -> Call<Vec<Key<'static>>> {
+    Call::new(Method::GET, "/x/keys", None)
+}
+
+/// Creates an API key. Only in registrar.
+pub fn create_key(body: Value) -> Call<Key<'static>> {
+    Call::new(Method::POST, "/x/keys", Some(body))
+}
+
+/// Gives an API key a new secret. Only in registrar.
+pub fn rotate_key(id: &str, body: Value) -> Call<Key<'static>> {
+    Call::new(Method::POST, format!("/x/keys/{}/rotate", encoded(id)), Some(body))
+}
+
+/// Deletes an API key. Only in registrar.
+pub fn revoke_key(id: &str) -> Call<IgnoredAny> {
+    Call::new(Method::DELETE, format!("/x/keys/{}", encoded(id)), None)
+}
+
+/// Asks whether an action is allowed. Only in registrar.
+pub fn explain(action: &str) -> Call<Explanation<'static>> {
+    Call::new(Method::GET, format!("/x/explain?action={}", encoded(action)), None)
+}

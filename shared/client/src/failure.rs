@@ -1,0 +1,65 @@
+//! Why a call or a command fails.
+
+use registrar_net::{Cause, NoResponse};
+use std::fmt;
+
+/// The kind of a failure. Its number is the exit status of a command. Scripts rely on the numbers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Exit {
+    /// Any other failure.
+    Failed = 1,
+    /// An argument or a setting is wrong.
+    Usage = 2,
+    /// The command did its work, and the answer is no.
+    Finding = 3,
+    /// The subject, version or schema does not exist.
+    NotFound = 4,
+    /// The credentials are refused, or lack the right.
+    Denied = 5,
+    /// The server cannot be reached, or fails.
+    Unavailable = 6,
+    /// The server lacks a call that only registrar has.
+    NeedsRegistrar = 7,
+}
+
+/// The error of a call or a command. A plain text converts to [`Exit::Failed`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Failure {
+    /// The kind.
+    pub exit: Exit,
+    /// One line for stderr.
+    pub message: String,
+}
+
+impl Exit {
+    /// Returns a failure of this kind.
+    pub fn because(self, message: impl Into<String>) -> Failure {
+        Failure { exit: self, message: message.into() }
+    }
+}
+
+impl From<String> for Failure {
+    fn from(message: String) -> Self {
+        Exit::Failed.because(message)
+    }
+}
+
+impl From<&str> for Failure {
+    fn from(message: &str) -> Self {
+        Exit::Failed.because(message)
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+/// Returns why a request has no response, with the way out for a certificate that is not accepted.
+pub(crate) fn reason(failure: &NoResponse) -> String {
+    match failure.cause {
+        Cause::Certificate(_) => format!("{failure}; --ca-file names the authorities to trust"),
+        _ => failure.to_string(),
+    }
+}

@@ -1,0 +1,30 @@
+//! Typed calls of a schema registry, for the commands, for import and export, and for the web UI.
+//!
+//! A [`Call`] is a request with the type of its answer, and [`calls`] has one function for each. A [`Transport`] carries it and
+//! words its errors. [`RegistryClient`] is the transport to any Confluent-compatible registry, behind URLs or in this process.
+
+mod aws_json;
+mod call;
+pub mod calls;
+mod credentials;
+mod failure;
+mod oauth;
+mod pagination;
+mod references;
+mod registry;
+mod remote;
+mod sigv4;
+mod text;
+mod transport;
+
+pub use aws_json::AwsReader;
+pub use call::{Call, Whole};
+pub use credentials::Credentials;
+pub use failure::{Exit, Failure};
+pub use oauth::TokenSource;
+pub use pagination::next_query;
+pub use registry::{InProcess, RegistryClient, is_unknown_route};
+pub use remote::Remote;
+pub use sigv4::Signer;
+pub use text::plain;
+pub use transport::Transport;

@@ -1,0 +1,71 @@
+//! Tokens by the client credentials grant (RFC 6749 §4.4).
+
+use crate::failure::reason;
+use crate::text::encoded;
+use crate::{Exit, Failure, plain};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use bytes::Bytes;
+use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
+use http::{Request, Uri};
+use registrar_net::{HttpsClient, ViaProxy};
+use serde_json::Value;
+use std::time::{Duration, Instant};
+use tokio::sync::Mutex;
+
+/// The lifetime of a token whose issuer names none.
+const ASSUMED_SECONDS: u64 = 60;
+
+/// An OAuth server, and the last token that it has issued.
+pub struct TokenSource {
+    request: Request<Bytes>,
+    client: HttpsClient,
+    last: Mutex<Option<IssuedToken>>,
+}
+
+struct IssuedToken {
+    text: String,
+    asked_at: Instant,
+    lifetime: Duration,
+}
+
+impl TokenSource {
+    /// Returns a source that asks `url` at its first use.
+    pub fn new(client: HttpsClient, url: &Uri, id: &str, secret: &str, scope: Option<&str>) -> Result<Self, String> {
+        // RFC 6749 §2.3.1 encodes both parts.
+        let user_info = format!("{}:{}", encoded(id), encoded(secret));
+        let scope = scope.map(|scope| format!("&scope={}", encoded(scope)));
+        let request = Request::post(url)
+            .header(AUTHORIZATION, format!("Basic {}", STANDARD.encode(user_info)))
+            .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
+            .header(ACCEPT, "application/json")
+            .body(format!("grant_type=client_credentials{}", scope.unwrap_or_default()).into())
+            .map_err(|error| error.to_string())?;
+        Ok(Self { request, client, last: Mutex::new(None) })
+    }
+
+    /// Returns a token in the first half of its life. Parallel calls wait for one request.
+    pub(crate) async fn token(&self) -> Result<String, Failure> {
+        let mut last = self.last.lock().await;
+        match &*last {
+            Some(token) if token.asked_at.elapsed() < token.lifetime / 2 => Ok(token.text.clone()),
+            _ => Ok(last.insert(self.fetch().await?).text.clone()),
+        }
+    }
+
+    async fn fetch(&self) -> Result<IssuedToken, Failure> {
+        let asked_at = Instant::now();
+        let fail = |exit: Exit, why: &str| exit.because(format!("no token from {}: {why}", self.request.uri()));
+        let answer = self.client.send(self.request.clone()).await;
+        let answer = answer.map_err(|why| fail(Exit::Unavailable, &reason(&why)))?;
+        let (status, body) = (answer.status(), serde_json::from_slice::<Value>(answer.body()).unwrap_or_default());
+        let Some(text) = body["access_token"].as_str() else {
+            let exit = if status.is_server_error() { Exit::Unavailable } else { Exit::Denied };
+            let proxy =
+                answer.extensions().get().map(|ViaProxy(proxy)| format!(", through {proxy}")).unwrap_or_default();
+            return Err(fail(exit, &format!("{status}, error {}{proxy}", plain(&body["error"]))));
+        };
+        let lifetime = Duration::from_secs(body["expires_in"].as_u64().unwrap_or(ASSUMED_SECONDS));
+        Ok(IssuedToken { text: text.to_owned(), asked_at, lifetime })
+    }
+}

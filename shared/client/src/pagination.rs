@@ -1,0 +1,46 @@
+//! Lists that a registry answers in pages.
+
+use crate::{Call, Failure, RegistryClient, Transport};
+use http::header::LINK;
+use http::{HeaderMap, Method};
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use std::collections::HashSet;
+
+impl RegistryClient {
+    /// Reads a whole list of distinct names or numbers.
+    ///
+    /// Confluent cuts a list at its limit without a sign, so the list ends only at a page with nothing new.
+    pub async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Vec<T>, Failure> {
+        let items = self.all_pages(&call.path).await?;
+        serde_json::from_value(items.into()).map_err(|error| self.unreadable(&call.method, &call.path, &error))
+    }
+
+    async fn all_pages(&self, path: &str) -> Result<Vec<Value>, Failure> {
+        let (route, separator) = path.split_once('?').map_or((path, '?'), |(route, _)| (route, '&'));
+        let (mut next, mut items, mut seen) = (path.to_owned(), Vec::new(), HashSet::new());
+        loop {
+            let call = Call::new(Method::GET, &next, None);
+            let response = self.respond(&call).await?;
+            // Some registries refuse `offset`, or one at the end.
+            if matches!(response.status().as_u16(), 400 | 404) && next.contains("offset=") {
+                return Ok(items);
+            }
+            let Value::Array(page) = self.read(&call, &response)? else {
+                return Err("the answer is no list; check the URL".into());
+            };
+            let known = items.len();
+            items.extend(page.into_iter().filter(|item| seen.insert(item.to_string())));
+            next = match next_query(response.headers()) {
+                Some(query) if !next.ends_with(query) => format!("{route}?{query}"),
+                _ if items.len() == known || next.contains("cursor=") => return Ok(items),
+                _ => format!("{path}{separator}offset={}", items.len()),
+            };
+        }
+    }
+}
+
+/// Returns the query of the next page, if the headers of a page name one.
+pub fn next_query(headers: &HeaderMap) -> Option<&str> {
+    headers.get(LINK)?.to_str().ok()?.strip_prefix("<?")?.strip_suffix(">; rel=\"next\"")
+}

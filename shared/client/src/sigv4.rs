@@ -1,0 +1,51 @@
+//! AWS signatures, for a registry behind API Gateway or a function URL that asks for IAM.
+
+use crate::{Exit, Failure};
+use aws_credential_types::Credentials;
+use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider};
+use bytes::Bytes;
+use http::Request;
+use registrar_net::aws::Signing;
+use registrar_net::with_causes;
+use std::time::{Duration, SystemTime};
+use tokio::sync::Mutex;
+
+/// Credentials are renewed this long before they expire.
+const MARGIN: Duration = Duration::from_mins(2);
+
+/// Signs requests for one service in one region.
+pub struct Signer {
+    service: String,
+    /// The region of the service.
+    pub region: String,
+    source: SharedCredentialsProvider,
+    last: Mutex<Option<Credentials>>,
+}
+
+impl Signer {
+    /// Returns a signer that asks `source` at its first use, and before its credentials expire.
+    pub fn new(service: &str, region: String, source: SharedCredentialsProvider) -> Self {
+        Self { service: service.to_owned(), region, source, last: Mutex::new(None) }
+    }
+
+    pub(crate) async fn sign(&self, request: &mut Request<Bytes>) -> Result<(), Failure> {
+        Ok(self.signing().await?.sign(request)?)
+    }
+
+    pub(crate) async fn signing(&self) -> Result<Signing<'_>, Failure> {
+        let credentials = self.credentials().await?;
+        Ok(Signing { service: &self.service, region: &self.region, credentials, time: SystemTime::now() })
+    }
+
+    async fn credentials(&self) -> Result<Credentials, Failure> {
+        let mut last = self.last.lock().await;
+        let lasts = |known: &Credentials| known.expiry().is_none_or(|end| SystemTime::now() + MARGIN < end);
+        if let Some(known) = last.clone().filter(lasts) {
+            return Ok(known);
+        }
+        match self.source.provide_credentials().await {
+            Ok(fresh) => Ok(last.insert(fresh).clone()),
+            Err(error) => Err(Exit::Denied.because(format!("no AWS credentials: {}", with_causes(&error)))),
+        }
+    }
+}

@@ -1,0 +1,46 @@
+//! What carries calls to a registry.
+
+use crate::Call;
+use bytes::Bytes;
+use http::{Method, Response, StatusCode};
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+
+/// A way to a registry, and the words for its errors.
+pub trait Transport: Sync {
+    /// The error of a call.
+    type Error;
+
+    /// Sends a request, and returns the response with any status.
+    fn send(
+        &self,
+        method: &Method,
+        path: &str,
+        body: Option<&Value>,
+    ) -> impl Future<Output = Result<Response<Bytes>, Self::Error>> + Send;
+
+    /// Returns the error for a response that is no success.
+    fn refused(&self, method: &Method, path: &str, response: &Response<Bytes>) -> Self::Error;
+
+    /// Returns the error for a success whose body is not what the call expects.
+    fn unreadable(&self, method: &Method, path: &str, error: &serde_json::Error) -> Self::Error;
+
+    /// Makes a call, and returns its answer.
+    fn call<T: DeserializeOwned>(&self, call: Call<T>) -> impl Future<Output = Result<T, Self::Error>> + Send {
+        async move { self.read(&call, &self.respond(&call).await?) }
+    }
+
+    /// Returns the response to a call, for a caller that looks at its status or headers before it reads it.
+    fn respond<T>(&self, call: &Call<T>) -> impl Future<Output = Result<Response<Bytes>, Self::Error>> + Send {
+        self.send(&call.method, &call.path, call.body.as_ref())
+    }
+
+    /// Returns the answer in the response to a call. A response without content counts as `null`.
+    fn read<T: DeserializeOwned>(&self, call: &Call<T>, response: &Response<Bytes>) -> Result<T, Self::Error> {
+        if !response.status().is_success() {
+            return Err(self.refused(&call.method, &call.path, response));
+        }
+        let body = if response.status() == StatusCode::NO_CONTENT { b"null" } else { &response.body()[..] };
+        serde_json::from_slice(body).map_err(|error| self.unreadable(&call.method, &call.path, &error))
+    }
+}

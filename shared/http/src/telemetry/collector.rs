@@ -1,0 +1,41 @@
+//! The collector of OpenTelemetry, which takes spans over HTTP.
+
+use http::{HeaderMap, Request, Uri};
+use registrar_net::{ClientOptions, HttpsClient, ViaProxy, read_roots};
+use std::path::Path;
+use std::time::Duration;
+
+/// A collector answers with a few bytes, and a gateway before it with a page.
+const MAX_RESPONSE_BYTES: usize = 1 << 20;
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+
+#[derive(Debug)]
+pub(super) struct Collector {
+    client: HttpsClient,
+    url: Uri,
+    headers: HeaderMap,
+}
+
+impl Collector {
+    /// Trusts the CA certificates in a PEM file, or else those of the system.
+    pub(super) fn new(url: Uri, headers: HeaderMap, ca_file: Option<&Path>) -> Result<Self, String> {
+        let roots = ca_file.filter(|_| url.scheme_str() == Some("https")).map(read_roots).transpose()?;
+        let options = ClientOptions::new(roots.into(), Duration::MAX);
+        let options = ClientOptions { max_bytes: MAX_RESPONSE_BYTES, connect_timeout: CONNECT_TIMEOUT, ..options };
+        let client = HttpsClient::new(options);
+        client.check_trust(&url)?;
+        Ok(Self { client, url, headers })
+    }
+
+    /// Posts a body once. Fails unless a success arrives in time.
+    pub(super) async fn post(&self, body: String, patience: Duration) -> Result<(), String> {
+        let mut request = Request::post(&self.url).body(body.into()).map_err(|error| error.to_string())?;
+        request.headers_mut().clone_from(&self.headers);
+        let response = self.client.send_within(request, patience).await.map_err(|failure| failure.reason)?;
+        match response.extensions().get() {
+            _ if response.status().is_success() => Ok(()),
+            Some(ViaProxy(proxy)) => Err(format!("the answer is {}, through {proxy}", response.status())),
+            None => Err(format!("the answer is {}", response.status())),
+        }
+    }
+}

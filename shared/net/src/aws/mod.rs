@@ -1,0 +1,123 @@
+//! Signed calls of AWS services that speak JSON: Glue, KMS, Secrets Manager and CloudWatch Logs.
+//!
+//! The SDK of each service would be another one to compile and to load, for requests of three members.
+
+mod sdk;
+
+pub use sdk::sdk_client;
+
+use crate::{HttpsClient, NoResponse};
+use aws_credential_types::Credentials;
+use aws_sigv4::http_request::{SignableBody, SignableRequest, SigningSettings, sign};
+use aws_sigv4::sign::v4::SigningParams;
+use bytes::Bytes;
+use http::header::CONTENT_TYPE;
+use http::{Request, StatusCode};
+use serde_json::Value;
+use std::error::Error;
+use std::time::SystemTime;
+
+const TARGET: &str = "x-amz-target";
+
+/// What a signature of version 4 is made with.
+#[derive(Debug)]
+pub struct Signing<'a> {
+    /// The name of the service, as in its host.
+    pub service: &'a str,
+    /// The region of the service.
+    pub region: &'a str,
+    /// The credentials of the caller.
+    pub credentials: Credentials,
+    /// The time of the request.
+    pub time: SystemTime,
+}
+
+/// Why a call has no result.
+#[derive(Debug)]
+pub enum CallError {
+    /// The service has not answered.
+    NoResponse(NoResponse),
+    /// The service has answered with success, and without JSON.
+    NotJson,
+    /// The service has answered with an error.
+    Refused(Refusal),
+}
+
+/// An error as a service answers it.
+#[derive(Debug)]
+pub struct Refusal {
+    /// The status of the response.
+    pub status: StatusCode,
+    /// The name of the error, which may begin with a namespace and `#`.
+    pub error_type: Option<String>,
+    /// The text of the error.
+    pub message: Option<String>,
+}
+
+impl Refusal {
+    /// Returns the name of the error without its namespace.
+    pub fn name(&self) -> Option<&str> {
+        self.error_type.as_deref()?.rsplit('#').next()
+    }
+
+    /// Returns whether another attempt may succeed.
+    pub fn is_transient(&self) -> bool {
+        self.status.is_server_error() || matches!(self.name(), Some("ThrottlingException" | "LimitExceededException"))
+    }
+}
+
+/// Returns the URL of a service in a region.
+pub fn endpoint(service: &str, region: &str) -> String {
+    let suffix = if region.starts_with("cn-") { "amazonaws.com.cn" } else { "amazonaws.com" };
+    format!("https://{service}.{region}.{suffix}")
+}
+
+impl Signing<'_> {
+    /// Adds the signature to a request that has its whole URL.
+    pub fn sign(self, request: &mut Request<Bytes>) -> Result<(), String> {
+        self.try_sign(request).map_err(|error| format!("cannot sign the request: {error}"))
+    }
+
+    /// Returns the signed request for an operation such as `AWSGlue.GetSchema`.
+    pub fn request(self, endpoint: &str, target: &str, body: &Value) -> Result<Request<Bytes>, String> {
+        let request = Request::post(format!("{}/", endpoint.trim_end_matches('/')));
+        let request = request.header(CONTENT_TYPE, "application/x-amz-json-1.1").header(TARGET, target);
+        let mut request = request.body(body.to_string().into()).map_err(|error| error.to_string())?;
+        self.sign(&mut request)?;
+        Ok(request)
+    }
+
+    fn try_sign(self, request: &mut Request<Bytes>) -> Result<(), Box<dyn Error>> {
+        let identity = self.credentials.into();
+        let parameters = SigningParams::builder()
+            .identity(&identity)
+            .region(self.region)
+            .name(self.service)
+            .time(self.time)
+            .settings(SigningSettings::default())
+            .build()?;
+        // AWS asks for both headers of a JSON call to be signed. A request for a gateway has none signed: a CDN may change them.
+        let names = ["content-type", TARGET].into_iter().filter(|_| request.headers().contains_key(TARGET));
+        let headers = names.filter_map(|name| Some((name, request.headers().get(name)?.to_str().ok()?)));
+        let (url, body) = (request.uri().to_string(), SignableBody::Bytes(request.body()));
+        let signable = SignableRequest::new(request.method().as_str(), url, headers, body)?;
+        let (instructions, _) = sign(signable, &parameters.into())?.into_parts();
+        instructions.apply_to_request_http1x(request);
+        Ok(())
+    }
+}
+
+/// Sends a request of [`Signing::request`] once.
+pub async fn call(client: &HttpsClient, request: Request<Bytes>) -> Result<Value, CallError> {
+    let response = client.send(request).await.map_err(CallError::NoResponse)?;
+    let (status, body) = (response.status(), serde_json::from_slice::<Value>(response.body()));
+    if status.is_success() {
+        // An operation without a result, such as `CreateLogStream`, has an empty body.
+        return if response.body().is_empty() { Ok(Value::Null) } else { body.map_err(|_| CallError::NotJson) };
+    }
+    let body = body.unwrap_or_default();
+    let text = |member: &str| body[member].as_str().map(str::to_owned);
+    let from_proxy = || response.extensions().get().map(|crate::ViaProxy(proxy)| format!("through {proxy}"));
+    let message = text("message").or_else(|| text("Message")).or_else(from_proxy);
+    Err(CallError::Refused(Refusal { status, error_type: text("__type"), message }))
+}

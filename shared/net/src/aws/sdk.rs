@@ -1,0 +1,47 @@
+//! Our client in the form that the SDK takes, so that its calls of STS for credentials go through the proxy as well.
+
+use crate::{Cause, ClientOptions, HttpsClient, NoResponse};
+use aws_smithy_runtime_api::client::http::{
+    HttpConnector, HttpConnectorFuture, SharedHttpClient, SharedHttpConnector, http_client_fn,
+};
+use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
+use aws_smithy_runtime_api::client::result::ConnectorError;
+use aws_smithy_types::body::SdkBody;
+use bytes::Bytes;
+
+#[derive(Debug)]
+struct SdkConnector(HttpsClient);
+
+/// Returns a client for the sources of credentials. The endpoints of an instance or a container have plain HTTP, answer only
+/// their own machine and answer with secrets, so they never get a proxy.
+pub fn sdk_client(options: ClientOptions) -> SharedHttpClient {
+    http_client_fn(move |settings, _| {
+        SharedHttpConnector::new(SdkConnector(HttpsClient::new(ClientOptions {
+            proxies: options.proxies.clone().only_for_https(),
+            connect_timeout: settings.connect_timeout().unwrap_or(options.connect_timeout),
+            timeout: settings.read_timeout().unwrap_or(options.timeout),
+            ..options.clone()
+        })))
+    })
+}
+
+impl HttpConnector for SdkConnector {
+    fn call(&self, request: HttpRequest) -> HttpConnectorFuture {
+        let client = self.0.clone();
+        HttpConnectorFuture::new(async move {
+            let (head, body) =
+                request.try_into_http1x().map_err(|error| ConnectorError::user(error.into()))?.into_parts();
+            let body = body.bytes().ok_or_else(|| ConnectorError::user("the body is a stream".into()))?;
+            let response = client.send(http::Request::from_parts(head, Bytes::copy_from_slice(body))).await;
+            let response = response.map_err(connector_error)?.map(SdkBody::from);
+            HttpResponse::try_from(response).map_err(|error| ConnectorError::other(error.into(), None))
+        })
+    }
+}
+
+fn connector_error(NoResponse { cause, reason }: NoResponse) -> ConnectorError {
+    match cause {
+        Cause::NotSent | Cause::Lost => ConnectorError::io(reason.into()),
+        _ => ConnectorError::other(reason.into(), None),
+    }
+}

@@ -1,0 +1,139 @@
+//! One attempt of an HTTP request, within limits of time and size.
+
+use crate::connector::{Connector, SharedConnector};
+use crate::error::{Cause, NoResponse, certificate_error, with_causes};
+use crate::proxy::{Proxies, Proxy, is_https};
+use crate::trust::{LazyTls, Trust};
+use bytes::Bytes;
+use http::header::{HeaderValue, PROXY_AUTHORIZATION, USER_AGENT};
+use http::{Request, Response, StatusCode, Uri};
+use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
+use hyper_util::client::legacy::{self, Client};
+use hyper_util::rt::TokioExecutor;
+use rustls::sign::CertifiedKey;
+use std::sync::Arc;
+use std::time::Duration;
+
+const AGENT: HeaderValue = HeaderValue::from_static(concat!("registrar/", env!("CARGO_PKG_VERSION")));
+/// How `hyper-util` words a 407 to CONNECT. The type of its error is private.
+const TUNNEL_REFUSED: &str = "proxy authorization required";
+
+/// The settings of a client.
+#[derive(Clone, Debug)]
+pub struct ClientOptions {
+    /// The CA certificates for servers, and for a proxy with an `https` URL.
+    pub trust: Trust,
+    /// The certificate that is shown to a server which asks for one.
+    pub client_certificate: Option<Arc<CertifiedKey>>,
+    /// The proxies.
+    pub proxies: Proxies,
+    /// The time for one attempt, with the whole body of its response.
+    pub timeout: Duration,
+    /// The time for a connection. If it is the shorter one, a request that was not sent can be told from a lost response.
+    pub connect_timeout: Duration,
+    /// The most bytes in the body of a response.
+    pub max_bytes: usize,
+}
+
+impl ClientOptions {
+    /// Returns the settings for an attempt of at most `timeout`, half of it to connect, through the proxies of the environment.
+    pub fn new(trust: Trust, timeout: Duration) -> Self {
+        let (proxies, connect_timeout) = (Proxies::from_environment(), timeout / 2);
+        Self { trust, client_certificate: None, proxies, timeout, connect_timeout, max_bytes: 256 << 20 }
+    }
+}
+
+/// The extension of a response that a proxy has forwarded, and so may have made itself. It has the words that name the proxy.
+#[derive(Clone, Debug)]
+pub struct ViaProxy(pub String);
+
+/// A client for `http` and `https` URLs. It keeps its connections, and its clones share them.
+#[derive(Clone, Debug)]
+pub struct HttpsClient {
+    pool: Client<SharedConnector, Full<Bytes>>,
+    connector: Arc<Connector>,
+    timeout: Duration,
+    max_bytes: usize,
+}
+
+impl HttpsClient {
+    /// Returns a client. Nothing is read or sent yet.
+    pub fn new(options: ClientOptions) -> Self {
+        let tls = LazyTls::new(options.trust, options.client_certificate);
+        let connector = Arc::new(Connector::new(options.proxies, tls, options.connect_timeout));
+        let pool = Client::builder(TokioExecutor::new()).build(SharedConnector(Arc::clone(&connector)));
+        Self { pool, connector, timeout: options.timeout, max_bytes: options.max_bytes }
+    }
+
+    /// Fails if the variable that names the proxy of this URL is wrong.
+    pub fn check_proxy(&self, url: &Uri) -> Result<(), String> {
+        Ok(self.connector.proxies.of(url).map(drop)?)
+    }
+
+    /// Fails if this URL needs the CA certificates of the system, and there are none.
+    pub fn check_trust(&self, url: &Uri) -> Result<(), String> {
+        if is_https(url) { self.connector.tls.config().map(drop) } else { Ok(()) }
+    }
+
+    /// Sends a request once, and returns the response with any status.
+    pub async fn send(&self, request: Request<Bytes>) -> Result<Response<Bytes>, NoResponse> {
+        self.send_within(request, self.timeout).await
+    }
+
+    /// The same, with another limit of time.
+    pub async fn send_within(&self, request: Request<Bytes>, timeout: Duration) -> Result<Response<Bytes>, NoResponse> {
+        let proxy = self.connector.proxies.of(request.uri()).map_err(|why| Cause::ProxySetting.because(why))?;
+        let outcome = tokio::time::timeout(timeout, Box::pin(self.exchange(request, proxy))).await;
+        let outcome = outcome.unwrap_or_else(|_| Err(Cause::Lost.because(format!("no answer in {timeout:?}"))));
+        outcome.map_err(|failure| match proxy {
+            Some(proxy) => failure.cause.because(format!("through {proxy}: {}", failure.reason)),
+            None => failure,
+        })
+    }
+
+    async fn exchange(
+        &self,
+        mut request: Request<Bytes>,
+        proxy: Option<&Proxy>,
+    ) -> Result<Response<Bytes>, NoResponse> {
+        request.headers_mut().entry(USER_AGENT).or_insert(AGENT);
+        // Within a tunnel, the server would get the credentials of the proxy.
+        let forwarder = proxy.filter(|proxy| proxy.forwards(request.uri()));
+        if let Some(credentials) = forwarder.and_then(|proxy| proxy.address.basic_auth()) {
+            request.headers_mut().insert(PROXY_AUTHORIZATION, credentials.clone());
+        }
+        let response = self.pool.request(request.map(Full::new)).await.map_err(|error| diagnosed(&error))?;
+        let (mut head, body) = response.into_parts();
+        if let Some(proxy) = forwarder {
+            if head.status == StatusCode::PROXY_AUTHENTICATION_REQUIRED {
+                return Err(refused_by_proxy());
+            }
+            head.extensions.insert(ViaProxy(proxy.to_string()));
+        }
+        match Limited::new(body, self.max_bytes).collect().await {
+            Ok(body) => Ok(Response::from_parts(head, body.to_bytes())),
+            Err(error) if error.is::<LengthLimitError>() => {
+                Err(Cause::TooLong(head.status).because(format!("the answer is longer than {}", size(self.max_bytes))))
+            }
+            Err(error) => Err(Cause::Lost.because(with_causes(&*error))),
+        }
+    }
+}
+
+fn diagnosed(error: &legacy::Error) -> NoResponse {
+    let reason = with_causes(error);
+    match certificate_error(error) {
+        Some(why) => Cause::Certificate(why.clone()).because(reason),
+        None if !error.is_connect() => Cause::Lost.because(reason),
+        None if reason.ends_with(TUNNEL_REFUSED) => refused_by_proxy(),
+        None => Cause::NotSent.because(reason),
+    }
+}
+
+fn refused_by_proxy() -> NoResponse {
+    Cause::ProxySetting.because("the proxy answers 407; its URL needs the right USER:PASSWORD@ before the host")
+}
+
+fn size(bytes: usize) -> String {
+    if bytes < 1 << 20 { format!("{} KiB", bytes >> 10) } else { format!("{} MiB", bytes >> 20) }
+}

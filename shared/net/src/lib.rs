@@ -1,0 +1,19 @@
+//! Requests to other servers: one HTTPS client, with its proxies, CA certificates and limits, and signed calls of AWS.
+//!
+//! The client makes one attempt and follows no redirect. Its callers decide what is repeated.
+
+#[cfg(feature = "aws")]
+pub mod aws;
+mod client;
+mod connector;
+mod error;
+mod proxy;
+mod stream;
+mod trust;
+
+pub use client::{ClientOptions, HttpsClient, ViaProxy};
+pub use error::{Cause, NoResponse, certificate_error, with_causes};
+pub use proxy::Proxies;
+pub use trust::{
+    AMAZON_ROOTS, BAD_AWS_CERTIFICATE, Trust, aws_bundle, bad_aws_certificate, read_certificates, read_roots,
+};

@@ -1,0 +1,135 @@
+//! The CA certificates that a client trusts, and its TLS settings.
+
+use hyper_rustls::ConfigBuilderExt;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
+use rustls::{CertificateError, ClientConfig, RootCertStore};
+use std::error::Error;
+use std::path::Path;
+use std::sync::{Arc, OnceLock};
+
+/// The five public roots of Amazon Trust Services, which certify the endpoints of AWS, as PEM.
+pub const AMAZON_ROOTS: &[u8] = include_bytes!("amazon_roots.pem");
+
+/// The variable that replaces the CA certificates for AWS, as in the AWS command line.
+const AWS_CA_BUNDLE: &str = "AWS_CA_BUNDLE";
+
+/// The beginning of every message of [`bad_aws_certificate`].
+pub const BAD_AWS_CERTIFICATE: &str = "the certificate of the endpoint is not accepted";
+
+/// The CA certificates that a client trusts. Those of the system are read at the first connection that needs them.
+#[derive(Clone, Debug, Default)]
+pub enum Trust {
+    /// Those of the system.
+    #[default]
+    System,
+    /// Only these.
+    Only(Arc<RootCertStore>),
+    /// Those of Amazon, and those of the system after a certificate that Amazon's do not certify. Reading the system's would be
+    /// the largest part of the start of a function.
+    AmazonFirst,
+}
+
+impl From<Option<RootCertStore>> for Trust {
+    fn from(roots: Option<RootCertStore>) -> Self {
+        roots.map_or(Self::System, |roots| Self::Only(roots.into()))
+    }
+}
+
+impl Trust {
+    /// Returns the certificates of `AWS_CA_BUNDLE`, or else `self`.
+    pub fn unless_aws_bundle(self, lookup: impl Fn(&str) -> Option<String>) -> Result<Self, String> {
+        Ok(aws_bundle(lookup)?.map_or(self, |(_, roots)| Self::Only(roots.into())))
+    }
+}
+
+/// Reads the file that `AWS_CA_BUNDLE` names, and returns its bytes and its certificates, at least one.
+pub fn aws_bundle(lookup: impl Fn(&str) -> Option<String>) -> Result<Option<(Vec<u8>, RootCertStore)>, String> {
+    let Some(file) = lookup(AWS_CA_BUNDLE).filter(|file| !file.is_empty()) else { return Ok(None) };
+    let read = || -> Result<_, Box<dyn Error>> {
+        let pem = std::fs::read(&file)?;
+        let roots = roots_in(&pem)?;
+        Ok(Some((pem, roots)))
+    };
+    read().map_err(|error| format!("{AWS_CA_BUNDLE} {file}: {error}"))
+}
+
+/// Returns the message for a certificate of an AWS endpoint that is not accepted.
+pub fn bad_aws_certificate(why: &CertificateError) -> String {
+    format!("{BAD_AWS_CERTIFICATE}: {why}; {AWS_CA_BUNDLE} may name a file with the authorities to trust")
+}
+
+fn roots_in(pem: &[u8]) -> Result<RootCertStore, Box<dyn Error>> {
+    let mut roots = RootCertStore::empty();
+    for certificate in CertificateDer::pem_slice_iter(pem) {
+        roots.add(certificate?).map_err(|_| format!("certificate {} is broken", roots.len() + 1))?;
+    }
+    if roots.is_empty() { Err("the file has no certificate in PEM form".into()) } else { Ok(roots) }
+}
+
+/// Reads the certificates of a PEM file, at least one.
+pub fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
+    let pem = std::fs::read(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
+    let certificates: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
+    certificates
+        .ok()
+        .filter(|all| !all.is_empty())
+        .ok_or_else(|| format!("{} is no PEM file of certificates", path.display()))
+}
+
+/// Reads CA certificates from a PEM file.
+pub fn read_roots(path: &Path) -> Result<RootCertStore, String> {
+    let mut roots = RootCertStore::empty();
+    for certificate in read_certificates(path)? {
+        roots.add(certificate).map_err(|error| format!("{}: {error}", path.display()))?;
+    }
+    Ok(roots)
+}
+
+/// TLS settings that are made at their first use, so that plain HTTP works on a system without certificates.
+#[derive(Debug)]
+pub(crate) struct LazyTls {
+    trust: Trust,
+    client_certificate: Option<Arc<CertifiedKey>>,
+    config: OnceLock<Result<Arc<ClientConfig>, String>>,
+}
+
+impl LazyTls {
+    pub(crate) fn new(trust: Trust, client_certificate: Option<Arc<CertifiedKey>>) -> Self {
+        Self { trust, client_certificate, config: OnceLock::new() }
+    }
+
+    /// Returns the settings to try after a certificate that these do not accept.
+    pub(crate) fn fallback(&self) -> Option<Self> {
+        matches!(self.trust, Trust::AmazonFirst).then(|| Self::new(Trust::System, self.client_certificate.clone()))
+    }
+
+    pub(crate) fn config(&self) -> Result<Arc<ClientConfig>, String> {
+        self.config.get_or_init(|| self.make().map(Arc::new).map_err(|error| error.to_string())).clone()
+    }
+
+    fn make(&self) -> Result<ClientConfig, Box<dyn Error>> {
+        let builder = ClientConfig::builder_with_provider(rustls::crypto::ring::default_provider().into());
+        let builder = builder.with_safe_default_protocol_versions()?;
+        let builder = match &self.trust {
+            Trust::System => builder.with_native_roots()?,
+            Trust::Only(roots) => builder.with_root_certificates(Arc::clone(roots)),
+            Trust::AmazonFirst => builder.with_root_certificates(roots_in(AMAZON_ROOTS)?),
+        };
+        Ok(match &self.client_certificate {
+            Some(pair) => builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(Arc::clone(pair)))),
+            None => builder.with_no_client_auth(),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_roots_of_amazon_are_five_certificates() {
+        assert_eq!(roots_in(AMAZON_ROOTS).unwrap().len(), 5);
+    }
+}

@@ -1,0 +1,190 @@
+//! Registers what a folder has and a registry lacks, with the registry's own ids. It deletes nothing.
+
+use crate::api::{Api, live_versions};
+use crate::finding::Finding;
+use crate::inventory::{Inventory, SettingKind, shown};
+use crate::order::waves;
+use crate::sources::folder::{self, FolderIds};
+use crate::version::{StoredVersion, VersionKey};
+use crate::{config, soundness};
+use registrar_client::calls::{self, Setting};
+use registrar_client::{Failure, plain};
+use registrar_model::Subject;
+use serde_json::{Value, json};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+/// The schemas and configurations of a folder, without ids.
+pub struct SchemaFolder(Inventory);
+
+impl SchemaFolder {
+    /// Reads a folder for each subject, with files such as `v1.avsc`.
+    pub fn read(path: &Path) -> Result<Self, Failure> {
+        Ok(Self(folder::read(path, FolderIds::Unused)?))
+    }
+}
+
+/// The kinds of the lines of a plan that are changes. Every other line is a refusal.
+const CONFIGURE: &str = "configure";
+const REGISTER: &str = "register";
+
+/// A registration under an alias would go to another subject.
+fn is_applied(folder: &Inventory, key: &VersionKey) -> bool {
+    folder.versions.get(key).is_some_and(StoredVersion::is_usable) && !folder.is_alias(&key.subject)
+}
+
+fn faults(folder: &Inventory) -> Vec<Finding> {
+    let mut faults = soundness::check(folder);
+    faults.retain(|fault| fault.kind != "id");
+    for (key, version) in folder.versions.iter().filter(|(key, _)| is_applied(folder, key)) {
+        faults.extend(soundness::canonical_text(folder, key).err());
+        for target in
+            version.content.targets(key).filter(|one| folder.versions.contains_key(one) && !is_applied(folder, one))
+        {
+            let message = format!(
+                "version {} refers to {target}, which is disabled, soft-deleted or hidden by an alias",
+                key.number
+            );
+            faults.push(Finding::new("reference", &key.subject, message));
+        }
+    }
+    faults
+}
+
+/// A folder on its way into a registry.
+pub struct Application<'a> {
+    api: &'a Api,
+    folder: &'a Inventory,
+    /// The number in the registry of each version of the folder that it has.
+    numbers: RefCell<BTreeMap<VersionKey, u32>>,
+}
+
+impl<'a> Application<'a> {
+    /// Nothing is called yet.
+    pub fn new(api: &'a Api, folder: &'a SchemaFolder) -> Self {
+        Self { api, folder: &folder.0, numbers: RefCell::default() }
+    }
+
+    /// Returns how many lines of a plan are refusals, and not changes.
+    pub fn refusals(plan: &[Finding]) -> usize {
+        plan.iter().filter(|step| ![CONFIGURE, REGISTER].contains(&step.kind)).count()
+    }
+
+    /// Returns the changes and the refusals. It writes nothing.
+    pub async fn plan(&self) -> Result<Vec<Finding>, Failure> {
+        let faults = faults(self.folder);
+        if !faults.is_empty() {
+            return Ok(faults);
+        }
+        let workers = self.api.workers;
+        let configs =
+            workers.each("reading", self.folder.scopes(), async |scope| self.plan_config(&scope).await).await?;
+        let changing: BTreeSet<_> = configs.iter().flatten().map(|step| &step.subject).collect();
+        let versions =
+            workers.in_waves("comparing", self.missing(), async |key| self.plan_version(key, &changing).await).await?;
+        let mut plan: Vec<_> = configs.into_iter().chain(versions).flatten().collect();
+        plan.sort_by(|left, right| left.subject.cmp(&right.subject));
+        Ok(plan)
+    }
+
+    fn missing(&self) -> Vec<Vec<&VersionKey>> {
+        let is_missing = |key: &&VersionKey| is_applied(self.folder, key) && !self.numbers.borrow().contains_key(key);
+        waves(self.folder).into_iter().map(|wave| wave.into_iter().filter(is_missing).collect()).collect()
+    }
+
+    async fn plan_config(&self, scope: &Subject) -> Result<Option<Finding>, Failure> {
+        let found = config::tidy(&self.api.find(calls::setting(Setting::Config, scope)).await?.unwrap_or_default());
+        if found["alias"].is_string() && self.folder.versions_of(scope).any(|(key, _)| is_applied(self.folder, key)) {
+            return Ok(Some(Finding::new("alias", scope, "it is an alias in the registry")));
+        }
+        let Some(wanted) = self.folder.setting(SettingKind::Config, scope) else { return Ok(None) };
+        // Metadata may be sensitive.
+        let change =
+            |name: &str| if wanted[name].is_object() { name.to_owned() } else { format!("{name} = {}", wanted[name]) };
+        let changes: Vec<_> = config::differences(wanted, &found).into_iter().map(change).collect();
+        Ok((!changes.is_empty()).then(|| Finding::new(CONFIGURE, scope, changes.join(", "))))
+    }
+
+    /// `changing` has the scopes whose configuration the plan changes.
+    async fn plan_version(&self, key: &VersionKey, changing: &BTreeSet<&Subject>) -> Result<Option<Finding>, Failure> {
+        let step = |kind, detail: &str| Ok(Some(Finding::new(kind, &key.subject, format!("v{}{detail}", key.number))));
+        let body = self.body(key);
+        if let Some(body) = &body
+            && (self.look_up(key, body).await? || self.find_in_history(key, body).await?)
+        {
+            return Ok(None);
+        }
+        let mut earlier = self.folder.versions_of(&key.subject).map(|(one, _)| one).take_while(|one| *one != key);
+        let waits = earlier.any(|one| is_applied(self.folder, one) && !self.numbers.borrow().contains_key(one))
+            || changing.iter().any(|scope| scope.is_context() || **scope == key.subject);
+        let Some(body) = body.filter(|_| !waits) else {
+            return step(REGISTER, ", checked after the changes before it");
+        };
+        match self.api.find(calls::check_compatibility(shown(&key.subject), body)).await? {
+            Some(verdict) if !verdict.is_compatible => {
+                step("incompatible", &format!(": {}", plain(&json!(verdict.messages))))
+            }
+            _ => step(REGISTER, ""),
+        }
+    }
+
+    /// Returns the content with the registry's numbers in its references; `None` if the registry lacks a target.
+    fn body(&self, key: &VersionKey) -> Option<Value> {
+        let mut content = self.folder.versions[key].content.clone();
+        for reference in &mut content.references {
+            reference.version = (*self.numbers.borrow().get(&reference.target(key.subject.context()))?).into();
+        }
+        Some(json!(content))
+    }
+
+    /// Returns whether the subject has the content, and notes its number. A subject of another context does not count.
+    async fn look_up(&self, key: &VersionKey, body: &Value) -> Result<bool, Failure> {
+        let Some(found) = self.api.look_up(&key.subject, body).await?.map(|named| named.key()) else {
+            return Ok(false);
+        };
+        if found.subject == key.subject {
+            self.numbers.borrow_mut().insert(key.clone(), found.number);
+        }
+        Ok(found.subject == key.subject)
+    }
+
+    /// Finds a version that has a successor in the folder, by text and references alone. A lookup adds today's inherited metadata
+    /// and rules, so it can miss such a version, and a second registration would make it the latest.
+    async fn find_in_history(&self, key: &VersionKey, body: &Value) -> Result<bool, Failure> {
+        let siblings = || self.folder.versions_of(&key.subject).map(|(one, _)| one);
+        if !siblings().any(|one| one > key && is_applied(self.folder, one)) {
+            return Ok(false);
+        }
+        let taken = siblings().filter_map(|one| self.numbers.borrow().get(one).copied()).collect();
+        for &number in self.api.numbers(live_versions(&key.subject)).await?.difference(&taken) {
+            if let Some(found) = self.api.version(&VersionKey::new(&key.subject, number)).await?
+                && json!(found.stored.content)["references"] == body["references"]
+                && soundness::is_stored_as(self.folder, key, &found.stored.content.schema)
+            {
+                self.numbers.borrow_mut().insert(key.clone(), number);
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Makes the changes of a plan that has no refusals.
+    pub async fn write(&self, plan: &[Finding]) -> Result<(), Failure> {
+        let scopes = plan.iter().filter(|step| step.kind == CONFIGURE).map(|step| &step.subject);
+        let configs = scopes.filter_map(|scope| Some((scope, self.folder.setting(SettingKind::Config, scope)?)));
+        let put =
+            async |(scope, wanted)| self.api.change(calls::set(Setting::Config, scope, config::request(wanted))).await;
+        self.api.workers.each("configuring", configs, put).await?;
+        self.api.workers.in_waves("registering", self.missing(), async |key| self.register(key).await).await.map(drop)
+    }
+
+    async fn register(&self, key: &VersionKey) -> Result<(), Failure> {
+        let body = self
+            .body(key)
+            .ok_or_else(|| self.api.fault(&format!("a target of {key} is not found after its registration")))?;
+        self.api.change(calls::register(shown(&key.subject), body.clone())).await?;
+        // Most registries answer a registration with the id alone.
+        self.look_up(key, &body).await.map(drop)
+    }
+}

@@ -1,0 +1,52 @@
+//! A configuration, from the answer of any registry to the request that sets it (rest-api.md §3.9).
+
+use crate::inventory::LEVEL;
+use crate::version::{tidy_metadata, tidy_rules};
+use serde_json::Value;
+
+pub(crate) const MEMBERS: [&str; 13] = [
+    "alias",
+    "aliasForDeks",
+    "normalize",
+    "validateFields",
+    "validateNewSchemas",
+    "validateRules",
+    LEVEL,
+    "compatibilityPolicy",
+    "compatibilityGroup",
+    "defaultMetadata",
+    "overrideMetadata",
+    "defaultRuleSet",
+    "overrideRuleSet",
+];
+
+/// The name of the level in requests, and in the answers of some registries.
+const LEVEL_IN_REQUESTS: &str = "compatibility";
+
+/// Returns the members that are set.
+pub(crate) fn tidy(config: &Value) -> Value {
+    let member = |name: &'static str| {
+        let mut value = config.get(name).or(config.get(LEVEL_IN_REQUESTS).filter(|_| name == LEVEL))?.clone();
+        if name.ends_with("Metadata") {
+            tidy_metadata(&mut value);
+        } else if name.ends_with("RuleSet") {
+            tidy_rules(&mut value);
+        }
+        (!value.is_null() && value != "").then_some((name, value))
+    };
+    MEMBERS.into_iter().filter_map(member).collect()
+}
+
+/// Returns the body of the PUT that replaces a configuration with this one.
+pub(crate) fn request(config: &Value) -> Value {
+    MEMBERS
+        .into_iter()
+        .map(|name| (if name == LEVEL { LEVEL_IN_REQUESTS } else { name }, config[name].clone()))
+        .collect()
+}
+
+/// Returns the members in which an answer differs from what was set. A server fills in a level that is not set.
+pub(crate) fn differences(set: &Value, answered: &Value) -> Vec<&'static str> {
+    let differs = |name: &&str| set[name] != answered[name] && !(*name == LEVEL && set[name].is_null());
+    MEMBERS.into_iter().filter(differs).collect()
+}

@@ -1,0 +1,39 @@
+//! Whole files, with errors that name them.
+
+use sha2::{Digest, Sha256};
+use std::fmt::Display;
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+
+/// Returns a function that puts the path in front of an error.
+pub(crate) fn at<E: Display>(path: &Path) -> impl Fn(E) -> String {
+    move |error| format!("{}: {error}", path.display())
+}
+
+pub(crate) fn read(path: &Path) -> Result<String, String> {
+    fs::read_to_string(path).map_err(at(path))
+}
+
+/// Replaces a file in one step that survives a crash. Only the owner may read the new file.
+pub(crate) fn replace(path: &Path, text: &str) -> Result<(), String> {
+    if fs::symlink_metadata(path).is_ok_and(|found| !found.is_file()) {
+        return Err(at(path)("this is not a regular file"));
+    }
+    let write = || -> io::Result<()> {
+        let draft = std::path::absolute(path)?.with_added_extension("new");
+        let mut file = File::options().write(true).create(true).truncate(true).mode(0o600).open(&draft)?;
+        file.write_all(text.as_bytes())?;
+        file.sync_all()?;
+        fs::rename(&draft, path)?;
+        draft.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
+    };
+    write().map_err(at(path))
+}
+
+/// Returns SHA-256 as `sha256sum` prints it.
+pub(crate) fn checksum(text: &str) -> String {
+    let digits = Sha256::digest(text).into_iter().flat_map(|byte| [byte >> 4, byte & 15]);
+    digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect()
+}

@@ -1,0 +1,165 @@
+//! What an import leaves out, and the names that it changes.
+
+use crate::files::{self, at};
+use crate::inventory::{Inventory, SettingKind, scope_of, shown};
+use crate::version::{StoredReference, StoredVersion, VersionKey};
+use registrar_model::{ContextName, NamePattern, Subject};
+use serde_json::Value;
+use std::path::PathBuf;
+
+/// What an import leaves out, and the names that it changes.
+// A state file has the checksum of the `Debug` text, so a change of the fields makes an unfinished watch forget what it has copied.
+#[derive(Debug, Default)]
+pub struct Mapping {
+    /// The subjects that are left out, with their settings.
+    pub skip: Vec<NamePattern>,
+    /// A file with more of them, one on each line.
+    pub skip_file: Option<PathBuf>,
+    /// The scopes of the target whose configuration stays.
+    pub keep_config: Vec<NamePattern>,
+    /// The scopes of the target whose mode stays.
+    pub keep_mode: Vec<NamePattern>,
+    /// Old and new names of subjects. The first pair that fits counts.
+    pub rename: Vec<(NamePattern, NamePattern)>,
+    /// Old and new contexts, applied after `rename`.
+    pub map_context: Vec<(ContextName, ContextName)>,
+}
+
+fn has(patterns: &[NamePattern], scope: &Subject) -> bool {
+    let name = shown(scope);
+    patterns.iter().any(|pattern| pattern.matches(&name))
+}
+
+impl Mapping {
+    /// Reads a name, or a prefix with a `*` after it.
+    pub fn pattern(text: &str) -> Result<NamePattern, String> {
+        NamePattern::parse(text).ok_or_else(|| format!("{text} has a `*` that is not at its end"))
+    }
+
+    pub(super) fn read_skip_file(&mut self) -> Result<(), String> {
+        let Some(path) = self.skip_file.take() else { return Ok(()) };
+        for line in files::read(&path)?.lines().filter(|line| !line.is_empty()) {
+            self.skip.push(Self::pattern(line).map_err(at(&path))?);
+        }
+        Ok(())
+    }
+
+    /// Returns whether a setting of the target stays as it is.
+    pub(super) fn keeps(&self, kind: SettingKind, scope: &Subject) -> bool {
+        match kind {
+            SettingKind::Config => has(&self.keep_config, scope),
+            SettingKind::Mode => has(&self.keep_mode, scope),
+            SettingKind::Context | SettingKind::Associations => false,
+        }
+    }
+
+    pub(super) fn skips(&self, subject: &Subject) -> bool {
+        has(&self.skip, subject)
+    }
+
+    /// Returns the name on the target.
+    pub(super) fn subject(&self, subject: &Subject) -> Subject {
+        let name = shown(subject);
+        // `*=new-*` must not turn the context of a subject into a part of its name.
+        let fits = |old: &NamePattern| old.matches(&name) && Subject::parse(old.stem()).context() == subject.context();
+        let renamed = match self.rename.iter().find(|(old, _)| fits(old)) {
+            Some((old, new)) => Subject::parse(&name.replacen(old.stem(), new.stem(), 1)),
+            None => subject.clone(),
+        };
+        Subject::parse(&format!("{}{}", self.context(renamed.context()).qualified(), renamed.name()))
+    }
+
+    fn context<'a>(&'a self, context: &'a ContextName) -> &'a ContextName {
+        self.map_context.iter().find(|(old, _)| old == context).map_or(context, |(_, new)| new)
+    }
+
+    /// Returns the source with the names of the target.
+    pub(super) fn apply(&self, source: Inventory) -> Result<Inventory, String> {
+        let mut origins = std::collections::HashMap::new();
+        for subject in source.subjects().into_iter().filter(|subject| !self.skips(subject)) {
+            if let Some(other) = origins.insert(self.subject(subject), subject) {
+                return Err(format!("{other} and {subject} would both be named {}", self.subject(subject)));
+            }
+        }
+        let mut mapped = Inventory { notes: source.notes, ..Inventory::default() };
+        for (key, mut version) in source.versions.into_iter().filter(|(key, _)| !self.skips(&key.subject)) {
+            self.map_references(&key, &mut version, &mut mapped)?;
+            mapped.insert(VersionKey { subject: self.subject(&key.subject), number: key.number }, version);
+        }
+        for ((kind, scope), value) in source.settings.into_iter().filter(|(key, _)| !self.skips(&key.1)) {
+            self.map_setting(kind, &scope, value, &mut mapped)?;
+        }
+        for (context, id) in source.highest_ids.iter().filter(|(context, _)| !self.skips(&scope_of(context))) {
+            mapped.raise(self.context(context), *id);
+        }
+        Ok(mapped)
+    }
+
+    fn map_references(
+        &self,
+        key: &VersionKey,
+        version: &mut StoredVersion,
+        mapped: &mut Inventory,
+    ) -> Result<(), String> {
+        let referrer = self.subject(&key.subject);
+        for reference in &mut version.content.references {
+            let old = reference.target(key.subject.context()).subject;
+            if self.skips(&old) {
+                return Err(format!("{key} refers to {old}, which is skipped; skip both, or neither"));
+            }
+            let target = self.subject(&old);
+            let resolves = |reference: &StoredReference| reference.target(referrer.context()).subject == target;
+            if resolves(reference) {
+                continue;
+            }
+            reference.subject = target.to_string();
+            if !resolves(reference) {
+                return Err(format!("{key} would refer to the default context from another; map {old} as well"));
+            }
+            if version.guid.take().is_some() {
+                mapped.notes.insert(format!("{key} gets a new guid, because the name in a reference changes"));
+            }
+        }
+        Ok(())
+    }
+
+    fn map_setting(
+        &self,
+        kind: SettingKind,
+        old: &Subject,
+        mut value: Value,
+        mapped: &mut Inventory,
+    ) -> Result<(), String> {
+        // A subject without a name may be renamed. The settings under that name are those of its context.
+        let is_wide = old.is_context() && kind != SettingKind::Associations;
+        let scope = if is_wide { scope_of(self.context(old.context())) } else { self.subject(old) };
+        if self.keeps(kind, &scope) || (kind == SettingKind::Context && scope.context().is_default()) {
+            return Ok(());
+        }
+        if scope != *old && value.as_array().is_some_and(|list| list.iter().any(|one| one["lifecycle"] == "STRONG")) {
+            return Err(format!(
+                "{old} has a STRONG association, which prescribes its name; keep the name, or skip it"
+            ));
+        }
+        if let Some(Value::String(alias)) = value.get_mut("alias") {
+            let target = self.subject(&alias_target(old, alias));
+            if alias_target(&scope, alias) != target {
+                let is_near = target.context() == scope.context();
+                *alias = if is_near {
+                    target.name().to_owned()
+                } else {
+                    format!(":{}:{}", target.context().as_str(), target.name())
+                };
+            }
+        }
+        if mapped.setting(kind, &scope).is_some_and(|other| *other != value) {
+            return Err(format!("{} would get a {} from two scopes; skip {}", shown(&scope), kind.name(), shown(old)));
+        }
+        mapped.set(kind, scope, value)
+    }
+}
+
+/// Applies rest-api.md §2.5.
+fn alias_target(subject: &Subject, alias: &str) -> Subject {
+    if alias.starts_with(":.") { Subject::parse(alias) } else { Subject::new(subject.context().clone(), alias) }
+}

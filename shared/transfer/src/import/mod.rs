@@ -1,0 +1,177 @@
+//! The copy of a source into a registry, with the same ids: `docs/guides/migrate.md`.
+
+mod journal;
+mod mapping;
+mod modes;
+mod preflight;
+mod report;
+mod reservation;
+mod session;
+mod source;
+mod writer;
+
+pub use mapping::Mapping;
+pub use report::{Comparison, Count};
+pub use source::{Origin, Source};
+
+use crate::{Api, Finding, Note};
+use journal::{Journal, JournalFile};
+use preflight::ImportPlan;
+use registrar_client::{Exit, Failure};
+use registrar_model::Subject;
+use serde::Serialize;
+use session::{Round, Session};
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// How an import runs.
+#[derive(Debug)]
+pub struct ImportOptions {
+    /// Whether it ends after the preflight.
+    pub dry_run: bool,
+    /// The pause between two rounds, if it follows the source until it is stopped.
+    pub watch: Option<Duration>,
+    /// The file that keeps the old modes until the import has ended.
+    pub state: PathBuf,
+    /// What is left out or renamed.
+    pub mapping: Mapping,
+    /// What takes its notes.
+    pub note: Note,
+}
+
+/// How an import has ended.
+#[derive(Debug)]
+pub enum Outcome {
+    /// Nothing is written: it was a dry run, or there are conflicts.
+    Planned(PlanSummary),
+    /// The source is copied, and compared with the target.
+    Copied(Comparison),
+}
+
+/// What an import would write.
+#[derive(Debug, Serialize)]
+pub struct PlanSummary {
+    /// The number of versions to write or to undelete.
+    pub versions: usize,
+    /// The number of soft and permanent deletes.
+    pub deletes: usize,
+    /// The number of settings, with the modes.
+    pub settings: usize,
+    /// What keeps it from writing.
+    pub conflicts: Vec<Finding>,
+}
+
+/// An import into one registry. It holds the lock of its state file.
+pub struct Import {
+    options: ImportOptions,
+    api: Api,
+    file: JournalFile,
+    journal: Journal,
+}
+
+impl Import {
+    /// Reads the state file, if an earlier import has left one.
+    pub fn open(api: Api, mut options: ImportOptions) -> Result<Self, Failure> {
+        options.mapping.read_skip_file()?;
+        let (file, journal) = JournalFile::open(&options.state, &api.name)?;
+        Ok(Self { options, api, file, journal })
+    }
+
+    /// Gives an unfinished import up, and returns how many subjects have got their old mode back.
+    pub async fn abandon(mut self) -> Result<usize, Failure> {
+        for name in &self.journal.placeholders {
+            reservation::remove(&self.api, &Subject::parse(name)).await?;
+        }
+        let held = self.journal.held();
+        modes::release(&self.api, &mut self.journal, &held).await?;
+        self.file.remove()?;
+        Ok(held.len())
+    }
+
+    /// Copies the source. A watch calls `listen` when it begins, and gets a function that returns at each request to stop.
+    pub async fn run<S: AsyncFnMut()>(
+        self,
+        source: Source,
+        listen: impl FnOnce() -> Result<S, Failure>,
+    ) -> Result<Outcome, Failure> {
+        let Self { options, api, file, mut journal } = self;
+        journal.begin(&format!("{} {:?}", source.name(), options.mapping));
+        let mut session = Session::new(&options, api, source, file, journal);
+        let outcome = Box::pin(copy(&mut session, &options, listen)).await;
+        if session.held() > 0 {
+            (options.note)(&format!(
+                "up to {} subjects stay in IMPORT ({}); the same command goes on, `import --abandon` gives their modes back",
+                session.held(),
+                options.state.display()
+            ));
+        }
+        outcome
+    }
+}
+
+async fn copy<S: AsyncFnMut()>(
+    session: &mut Session<'_>,
+    options: &ImportOptions,
+    listen: impl FnOnce() -> Result<S, Failure>,
+) -> Result<Outcome, Failure> {
+    let mut round = session.read().await?;
+    session.check_range(&round).await?;
+    // A watch that has begun goes on beside its conflicts, also after a restart.
+    let is_resumed_watch = options.watch.is_some() && session.held() > 0;
+    if options.dry_run || !(round.plan.conflicts.is_empty() || is_resumed_watch) {
+        return Ok(Outcome::Planned(summary(round.plan)));
+    }
+    if let Some(pause) = options.watch {
+        round = Box::pin(watch(session, round, pause, listen()?, options.note)).await?;
+    } else if let Err(failure) = session.write(&mut round).await {
+        if let Err(also) = session.release_finished(&mut round).await {
+            (options.note)(&also.message);
+        }
+        return Err(failure);
+    }
+    session.finish(round).await.map(Outcome::Copied)
+}
+
+/// Returns the round that begins after the request to stop. A second request ends the import at once.
+async fn watch(
+    session: &mut Session<'_>,
+    mut first: Round,
+    pause: Duration,
+    mut stop: impl AsyncFnMut(),
+    note: Note,
+) -> Result<Round, Failure> {
+    session.write(&mut first).await?;
+    drop(first);
+    note("following the source; stop its writers, then press Ctrl-C");
+    while tokio::time::timeout(pause, stop()).await.is_err() {
+        match follow(session, note).await {
+            Err(failure) if failure.exit == Exit::Usage => return Err(failure),
+            Err(failure) => note(&format!("this round failed: {failure}")),
+            Ok(_) => {}
+        }
+    }
+    tokio::select! {
+        last = follow(session, note) => last,
+        () = stop() => Err("stopped by a second signal".into()),
+    }
+}
+
+async fn follow(session: &mut Session<'_>, note: Note) -> Result<Round, Failure> {
+    let mut round = session.read().await?;
+    session.check_range(&round).await?;
+    let changes = round.plan.changes();
+    session.write(&mut round).await?;
+    if changes > 0 {
+        note(&format!("changes copied: {changes}"));
+    }
+    Ok(round)
+}
+
+fn summary(plan: ImportPlan) -> PlanSummary {
+    PlanSummary {
+        versions: plan.writes.len() + plan.undeletes.len(),
+        deletes: plan.soft_deletes.len() + plan.removals.len(),
+        settings: plan.settings.len() + plan.modes.len(),
+        conflicts: plan.conflicts,
+    }
+}

@@ -1,0 +1,351 @@
+//! Compares source and target, and decides every write before the first. It calls nothing.
+
+use super::journal::{Journal, Mark};
+use super::mapping::Mapping;
+use super::reservation;
+use crate::config;
+use crate::finding::Finding;
+use crate::inventory::{IMPORT, Inventory, LEVEL, SettingKey, SettingKind, scope_of};
+use crate::order::waves;
+use crate::version::{StoredVersion, VersionKey};
+use registrar_model::{ContextName, Subject};
+use serde_json::{Value, json};
+use std::collections::{BTreeSet, HashMap};
+
+const CHANGED: &str = "another writer has changed it on the target";
+
+/// The writes that make the target agree with the source. None of them touches what is in conflict.
+#[derive(Default)]
+pub(super) struct ImportPlan {
+    pub(super) conflicts: Vec<Finding>,
+    /// Versions that a watch has copied, and the source has permanently deleted since.
+    pub(super) removals: BTreeSet<VersionKey>,
+    /// The subjects to switch to IMPORT.
+    pub(super) switches: BTreeSet<Subject>,
+    pub(super) writes: BTreeSet<VersionKey>,
+    /// Versions that a watch has soft-deleted, and the source has undeleted since.
+    pub(super) undeletes: BTreeSet<VersionKey>,
+    /// Versions that get the state of the source.
+    pub(super) states: BTreeSet<VersionKey>,
+    pub(super) soft_deletes: BTreeSet<VersionKey>,
+    /// Settings other than modes, to write or to remove.
+    pub(super) settings: Vec<SettingKey>,
+    /// The scopes that get the source's mode at the end.
+    pub(super) modes: Vec<Subject>,
+}
+
+impl ImportPlan {
+    /// Returns the number of changes before the end.
+    pub(super) fn changes(&self) -> usize {
+        self.removals.len() + self.changed_versions().count() + self.settings.len()
+    }
+
+    /// Returns a version for each write that it gets, the removals left aside.
+    pub(super) fn changed_versions(&self) -> impl Iterator<Item = &VersionKey> {
+        self.writes.iter().chain(&self.undeletes).chain(&self.states).chain(&self.soft_deletes)
+    }
+}
+
+pub(super) struct Preflight<'a> {
+    pub(super) source: &'a Inventory,
+    pub(super) target: &'a Inventory,
+    pub(super) mapping: &'a Mapping,
+    pub(super) journal: &'a mut Journal,
+    /// Whether permanent deletes of the source are repeated.
+    pub(super) follows: bool,
+    /// Whether the target can undelete. If not, the version is removed and written again, and its id is missing in between.
+    pub(super) can_undelete: bool,
+}
+
+impl Preflight<'_> {
+    /// Returns the plan, and notes in the journal what its writes may leave. `faults` are those of the source alone.
+    pub(super) fn plan(mut self, faults: &[Finding]) -> ImportPlan {
+        let mut plan = ImportPlan { conflicts: faults.to_vec(), ..ImportPlan::default() };
+        for key in self.source.versions.keys().chain(self.target.versions.keys()).collect::<BTreeSet<_>>() {
+            if let Err(why) = self.plan_version(key, &mut plan) {
+                plan.conflicts.push(Finding::new("version", &key.subject, format!("version {}: {why}", key.number)));
+            }
+        }
+        self.check_ids(&mut plan);
+        self.check_deletes(&mut plan);
+        self.check_associations(&mut plan);
+        let changed: BTreeSet<_> = plan.changed_versions().chain(&plan.removals).map(|key| &key.subject).collect();
+        let obstacles: Vec<_> = changed.into_iter().filter_map(|subject| self.obstacle(subject)).collect();
+        plan.conflicts.extend(obstacles);
+        let blocked = self.leave_out_conflicts(&mut plan);
+        plan.switches.extend(
+            plan.writes.iter().map(|key| key.subject.clone()).filter(|subject| self.target.mode(subject) != IMPORT),
+        );
+        self.plan_settings(&blocked, &mut plan);
+        self.note_writes(&plan);
+        plan.conflicts.sort();
+        plan
+    }
+
+    fn plan_version(&mut self, key: &VersionKey, plan: &mut ImportPlan) -> Result<(), String> {
+        let (wanted, found) = (self.source.versions.get(key), self.target.versions.get(key));
+        let mark = Mark::version(key, found);
+        let (is_known, is_expected) = (self.journal.knows(&mark), self.journal.expects(&mark));
+        let may_undelete = self.follows && is_expected && self.can_undelete;
+        match (wanted, found) {
+            (Some(wanted), Some(found)) if wanted.agrees_with(found) => {
+                self.journal.settle(mark);
+            }
+            _ if self.follows && is_known && !is_expected => return Err(CHANGED.to_owned()),
+            (Some(wanted), Some(found)) if wanted.is_same_schema(found) && (!found.deleted || may_undelete) => {
+                plan.undeletes.extend(found.deleted.then(|| key.clone()));
+                plan.states.extend((wanted.state != found.state).then(|| key.clone()));
+                plan.soft_deletes.extend(wanted.deleted.then(|| key.clone()));
+            }
+            (Some(wanted), None) => {
+                plan.writes.insert(key.clone());
+                plan.states.extend((!wanted.state.is_enabled()).then(|| key.clone()));
+                plan.soft_deletes.extend(wanted.deleted.then(|| key.clone()));
+            }
+            (_, Some(_)) if self.follows && is_expected => plan.removals.extend([key.clone()]),
+            (Some(wanted), Some(found)) => return Err(difference(wanted, found)),
+            (None, _) if self.source.has_versions(&key.subject) => return Err("only the target has it".to_owned()),
+            (None, _) => {}
+        }
+        Ok(())
+    }
+
+    fn check_ids(&self, plan: &mut ImportPlan) {
+        let staying = || self.target.versions.iter().filter(|(key, _)| !plan.removals.contains(key));
+        let by_id: HashMap<_, _> = staying().map(|(key, found)| ((key.subject.context(), found.id), key)).collect();
+        // A guid does not cover the type, so the source itself may have two schemas with one guid.
+        let foreign = staying().filter(|(key, _)| !self.source.versions.contains_key(key));
+        let by_guid: HashMap<_, _> = foreign.filter_map(|(key, found)| Some((found.guid.as_ref()?, key))).collect();
+        for (key, wanted) in &self.source.versions {
+            let id = by_id.get(&(key.subject.context(), wanted.id)).map(|other| ("id", wanted.id.to_string(), other));
+            let guid = wanted.guid.as_ref().and_then(|guid| Some(("guid", guid.clone(), by_guid.get(guid)?)));
+            for (kind, name, other) in id.into_iter().chain(guid) {
+                if self.target.versions[*other].content != wanted.content {
+                    let message =
+                        format!("{kind} {name} of version {} is another schema on the target: {other}", key.number);
+                    plan.conflicts.push(Finding::new(kind, &key.subject, message));
+                }
+            }
+        }
+    }
+
+    /// Finds the deletes that the target would refuse. In a watch they would fail every round.
+    fn check_deletes(&self, plan: &mut ImportPlan) {
+        for (key, found) in self.target.versions.iter().filter(|(key, _)| !plan.removals.contains(key)) {
+            let stays_live = !found.deleted && !plan.soft_deletes.contains(key);
+            for used in found.content.targets(key) {
+                if plan.removals.contains(&used) || (stays_live && plan.soft_deletes.contains(&used)) {
+                    let message = format!("version {} is deleted on the source, and {key} refers to it", used.number);
+                    plan.conflicts.push(Finding::new("reference", &used.subject, message));
+                }
+            }
+        }
+    }
+
+    fn check_associations(&self, plan: &mut ImportPlan) {
+        let taken = associations(self.target);
+        for (place, wanted) in associations(self.source) {
+            if taken.get(&place).is_some_and(|found| *found != wanted) {
+                let message = format!("the resource {} has another association on the target", place.0);
+                plan.conflicts.push(Finding::new("associations", wanted.0, message));
+            }
+        }
+    }
+
+    /// Returns why the versions of a subject cannot be changed.
+    fn obstacle(&self, subject: &Subject) -> Option<Finding> {
+        if subject.is_context() || subject.check().is_err() {
+            return Some(Finding::new("name", subject, "a subject of this name cannot be imported; use --rename"));
+        }
+        if self.target.is_alias(subject) {
+            return Some(Finding::new("alias", subject, "it is an alias on the target"));
+        }
+        let why = "its versions differ, and a subject that has versions on the target is never switched to IMPORT";
+        (!self.may_import(subject)).then(|| Finding::new("mode", subject, why))
+    }
+
+    fn may_import(&self, subject: &Subject) -> bool {
+        self.target.mode(subject) == IMPORT || !self.target.has_versions(subject)
+    }
+
+    /// Returns the subjects in conflict, and drops their changes. A version is dropped, too, if a reference would mean another schema.
+    fn leave_out_conflicts(&self, plan: &mut ImportPlan) -> BTreeSet<Subject> {
+        let blocked: BTreeSet<_> = plan.conflicts.iter().map(|conflict| conflict.subject.clone()).collect();
+        for changes in
+            [&mut plan.writes, &mut plan.undeletes, &mut plan.states, &mut plan.soft_deletes, &mut plan.removals]
+        {
+            changes.retain(|key| !blocked.contains(&key.subject));
+        }
+        let mut sound = BTreeSet::new();
+        for key in waves(self.source).into_iter().flatten() {
+            let wanted = &self.source.versions[key];
+            let is_planned = plan.writes.contains(key) || plan.removals.contains(key);
+            let is_there =
+                is_planned || self.target.versions.get(key).is_some_and(|found| found.is_same_schema(wanted));
+            match wanted.content.targets(key).find(|target| !sound.contains(target)) {
+                None => sound.extend(is_there.then_some(key)),
+                Some(target) if plan.writes.remove(key) => {
+                    plan.states.remove(key);
+                    plan.soft_deletes.remove(key);
+                    let message = format!("version {} refers to {target}, which is in conflict", key.number);
+                    plan.conflicts.push(Finding::new("reference", &key.subject, message));
+                }
+                Some(_) => {}
+            }
+        }
+        blocked
+    }
+
+    fn plan_settings(&mut self, blocked: &BTreeSet<Subject>, plan: &mut ImportPlan) {
+        let mut foreign = self.target.subjects();
+        foreign.retain(|subject| !self.source.has_versions(subject) && subject.name() != reservation::SUBJECT);
+        let (imported, foreign) = (scopes_around(self.source.subjects()), scopes_around(foreign));
+        for key in self.source.settings.keys().chain(self.target.settings.keys()).collect::<BTreeSet<_>>() {
+            let (kind, scope) = key;
+            let needed = match kind {
+                _ if self.mapping.keeps(*kind, scope) => continue,
+                SettingKind::Mode => self.needs_mode(scope),
+                _ => self.needs_setting(key, imported.contains(scope), plan),
+            };
+            let is_alias = *kind == SettingKind::Config && (self.source.is_alias(scope) || self.target.is_alias(scope));
+            let conflict = |why| Finding::new(if is_alias { "alias" } else { kind.name() }, scope, why);
+            let is_new = *kind != SettingKind::Context && !self.journal.knows(&Mark::setting(key, None));
+            match needed {
+                Err(why) => plan.conflicts.push(conflict(why)),
+                Ok(true) if is_new && foreign.contains(scope) => {
+                    plan.conflicts.push(conflict("it would hold for subjects that only the target has".to_owned()));
+                }
+                Ok(needed) if !needed || blocked.contains(scope) => {}
+                Ok(_) if *kind == SettingKind::Mode => plan.modes.push(scope.clone()),
+                Ok(_) => plan.settings.push(key.clone()),
+            }
+        }
+    }
+
+    fn needs_mode(&self, scope: &Subject) -> Result<bool, String> {
+        let own = self.target.own_mode(scope);
+        let Some(wanted) = self.source.own_mode(scope).filter(|wanted| own != Some(wanted)) else { return Ok(false) };
+        match if own == Some(IMPORT) && self.journal.holds(scope) { self.journal.old_mode(scope) } else { own } {
+            Some(found) if found != wanted => Err(format!("{wanted} on the source, {found} on the target")),
+            _ if wanted == IMPORT && !self.may_import(scope) => {
+                Err("IMPORT on the source, and the target has versions".to_owned())
+            }
+            _ => Ok(true),
+        }
+    }
+
+    /// `is_imported` says whether the scope holds for a subject of the source.
+    fn needs_setting(&mut self, key: &SettingKey, is_imported: bool, plan: &ImportPlan) -> Result<bool, String> {
+        let (kind, scope) = key;
+        let (wanted, found) = (self.source.settings.get(key), self.target.settings.get(key));
+        let mark = Mark::setting(key, found);
+        // A default that is set at the top level hides `:.__GLOBAL:`, so it is written.
+        let hides = scope.context().is_default()
+            && self
+                .source
+                .setting(*kind, &scope_of(&ContextName::global()))
+                .is_some_and(|global| Some(global) != wanted);
+        if wanted.is_some_and(|wanted| agrees(key, wanted, found)) && !(hides && found.is_none()) {
+            self.journal.settle(mark);
+            return Ok(false);
+        }
+        let is_known = self.journal.knows(&mark);
+        if wanted.is_none() && (*kind != SettingKind::Config || !(is_known || is_imported)) {
+            return Ok(false);
+        }
+        let is_only_added_to =
+            *kind == SettingKind::Associations || (*kind == SettingKind::Context && found == Some(&json!({})));
+        if !is_only_added_to && !self.journal.expects(&mark) {
+            return Err(if is_known { CHANGED.to_owned() } else { setting_difference(wanted, found) });
+        }
+        if *kind != SettingKind::Context
+            && self.target.mode(scope).starts_with("READONLY")
+            && !plan.switches.contains(scope)
+        {
+            return Err("it differs, and the target is read-only there".to_owned());
+        }
+        Ok(true)
+    }
+
+    fn note_writes(&mut self, plan: &ImportPlan) {
+        for key in plan.changed_versions().chain(&plan.removals) {
+            let version = self.target.versions.get(key).unwrap_or_else(|| &self.source.versions[key]);
+            let may_be_deleted = plan.soft_deletes.contains(key) || plan.removals.contains(key);
+            let before = self.target.versions.get(key).map(|found| found.state).unwrap_or_default();
+            let after = if plan.states.contains(key) { self.source.versions[key].state } else { before };
+            for (deleted, state) in [(false, before), (false, after), (may_be_deleted, after)] {
+                self.journal.allow(Mark::version(key, Some(&StoredVersion { deleted, state, ..version.clone() })));
+            }
+        }
+        for key in &plan.removals {
+            self.journal.allow(Mark::version(key, None));
+            // The last version takes the settings of its subject with it (rest-api.md §6.7).
+            self.journal.allow(Mark::setting(&(SettingKind::Config, key.subject.clone()), None));
+        }
+        for key in &plan.settings {
+            self.journal.allow(Mark::setting(key, self.source.settings.get(key)));
+        }
+    }
+}
+
+/// Returns each association with its subject, by resource id and association type.
+fn associations(inventory: &Inventory) -> HashMap<(&Value, &Value), (&Subject, &Value)> {
+    let lists = inventory.settings_of(SettingKind::Associations);
+    let all = lists.flat_map(|(subject, list)| list.as_array().into_iter().flatten().map(move |one| (subject, one)));
+    all.map(|(subject, one)| ((&one["resourceId"], &one["associationType"]), (subject, one))).collect()
+}
+
+/// Returns the scopes whose settings may hold for one of the subjects.
+fn scopes_around(subjects: BTreeSet<&Subject>) -> BTreeSet<Subject> {
+    subjects
+        .into_iter()
+        .flat_map(|one| [one.clone(), scope_of(one.context()), scope_of(&ContextName::global())])
+        .collect()
+}
+
+/// Returns whether the target has a setting of the source.
+pub(super) fn agrees((kind, scope): &SettingKey, wanted: &Value, found: Option<&Value>) -> bool {
+    // These two scopes do not show whether their default is set.
+    let has_default = scope.is_context() && (scope.context().is_default() || scope.context().is_global());
+    match (kind, found) {
+        (SettingKind::Config, Some(found)) => config::differences(wanted, found).is_empty(),
+        (SettingKind::Config, None) => {
+            has_default && config::differences(wanted, &json!({ LEVEL: "BACKWARD" })).is_empty()
+        }
+        (SettingKind::Mode, None) => has_default && wanted == "READWRITE",
+        (SettingKind::Context, Some(_)) if *wanted == json!({}) => true,
+        (SettingKind::Associations, Some(Value::Array(found))) => {
+            wanted.as_array().into_iter().flatten().all(|one| found.contains(one))
+        }
+        _ => found == Some(wanted),
+    }
+}
+
+/// Says how two versions of one number differ.
+pub(super) fn difference(wanted: &StoredVersion, found: &StoredVersion) -> String {
+    if wanted.id != found.id {
+        format!("id {} on the source, {} on the target", wanted.id, found.id)
+    } else if wanted.content != found.content {
+        "the target has another text, or other references, metadata or rules".to_owned()
+    } else if wanted.deleted != found.deleted {
+        format!("it is soft-deleted only on the {}", if wanted.deleted { "source" } else { "target" })
+    } else if wanted.state != found.state {
+        format!("{} on the source, {} on the target", wanted.state.name(), found.state.name())
+    } else {
+        "the target has another guid".to_owned()
+    }
+}
+
+/// Names the members that differ. Objects are not shown, since metadata may be sensitive.
+fn setting_difference(wanted: Option<&Value>, found: Option<&Value>) -> String {
+    let [wanted, found] = [wanted, found].map(|value| value.unwrap_or(&Value::Null));
+    let text = |value: &Value| match value {
+        Value::Null => "not set".to_owned(),
+        Value::Object(_) => "an object".to_owned(),
+        other => other.to_string(),
+    };
+    let names = config::MEMBERS.into_iter().chain(["description"]).filter(|name| wanted[name] != found[name]);
+    let member =
+        |name| format!("{name} is {} on the source, {} on the target", text(&wanted[name]), text(&found[name]));
+    names.map(member).collect::<Vec<_>>().join("; ")
+}

@@ -1,0 +1,84 @@
+//! The comparison at the end of an import. It uses what the target answers, and nothing that the writer remembers.
+
+use super::preflight::{agrees, difference};
+use crate::api::Api;
+use crate::finding::Finding;
+use crate::inventory::Inventory;
+use crate::verify::{check_id, ids};
+use registrar_client::Failure;
+use serde::Serialize;
+use std::collections::BTreeMap;
+
+/// How many things of one kind were compared.
+#[derive(Debug, Default, Serialize)]
+pub struct Count {
+    /// How many the source has.
+    pub source: usize,
+    /// How many of them are equal on the target.
+    pub equal: usize,
+}
+
+/// Source and target at the end of an import.
+#[derive(Debug, Default, Serialize)]
+pub struct Comparison {
+    /// By kind, such as `versions` or `ids`.
+    pub counts: BTreeMap<&'static str, Count>,
+    /// What is not equal.
+    pub differences: Vec<Finding>,
+    /// The number of versions that this process has copied.
+    pub written: usize,
+}
+
+impl Comparison {
+    /// Compares the inventories, and fetches every id as a consumer does.
+    pub(super) async fn of(api: &Api, source: &Inventory, target: &Inventory) -> Result<Self, Failure> {
+        let mut comparison = Self::default();
+        comparison.compare_versions(source, target);
+        for subject in source.subjects() {
+            let [wanted, found] = [source, target].map(|inventory| inventory.versions_of(subject).count());
+            if !comparison.count("subjects", wanted == found) {
+                comparison.differences.push(Finding::new(
+                    "count",
+                    subject,
+                    format!("{wanted} versions on the source, {found} on the target"),
+                ));
+            }
+        }
+        for (key, wanted) in &source.settings {
+            if !comparison.count("settings", agrees(key, wanted, target.settings.get(key))) {
+                comparison.differences.push(Finding::new(key.0.name(), &key.1, "it differs on the target"));
+            }
+        }
+        for finding in api
+            .workers
+            .each("fetching ids", ids(source), async |(key, version)| check_id(api, key, version).await)
+            .await?
+        {
+            comparison.count("ids", finding.is_none());
+            comparison.differences.extend(finding);
+        }
+        Ok(comparison)
+    }
+
+    fn compare_versions(&mut self, source: &Inventory, target: &Inventory) {
+        for (key, wanted) in &source.versions {
+            let found = target.versions.get(key);
+            self.count("texts", found.is_some_and(|found| found.content.schema == wanted.content.schema));
+            // An older registry as the target has no guids.
+            let has_guid = found.is_some_and(|found| found.guid.is_none())
+                || self.count("guids", found.is_some_and(|found| found.guid == wanted.guid));
+            let is_equal = has_guid && found.is_some_and(|found| found.agrees_with(wanted));
+            if !self.count("versions", is_equal) {
+                let why = found.map_or_else(|| "the target lacks it".to_owned(), |found| difference(wanted, found));
+                self.differences.push(Finding::new("version", &key.subject, format!("version {}: {why}", key.number)));
+            }
+        }
+    }
+
+    fn count(&mut self, name: &'static str, is_equal: bool) -> bool {
+        let count = self.counts.entry(name).or_default();
+        count.source += 1;
+        count.equal += usize::from(is_equal);
+        is_equal
+    }
+}

@@ -1,0 +1,135 @@
+//! All that a registry holds, whatever it was read from.
+
+use crate::version::{StoredVersion, VersionKey};
+use registrar_model::{ContextName, Subject};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(crate) const IMPORT: &str = "IMPORT";
+pub(crate) const LEVEL: &str = "compatibilityLevel";
+
+/// What is stored beside versions, in the order of writing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum SettingKind {
+    /// The record of a context: an object that may have a description.
+    Context,
+    /// The list of a subject's associations.
+    Associations,
+    /// The answer of `GET /config`, which includes the alias.
+    Config,
+    /// The name of a mode.
+    Mode,
+}
+
+impl SettingKind {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Context => "context",
+            Self::Associations => "associations",
+            Self::Config => "config",
+            Self::Mode => "mode",
+        }
+    }
+}
+
+/// A setting and its scope. A subject without a name stands for its context.
+pub(crate) type SettingKey = (SettingKind, Subject);
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Inventory {
+    pub(crate) versions: BTreeMap<VersionKey, StoredVersion>,
+    pub(crate) settings: BTreeMap<SettingKey, Value>,
+    /// The highest id that each context has given out. Its schema may be permanently deleted.
+    pub(crate) highest_ids: BTreeMap<ContextName, u32>,
+    /// What the reader left out or could not know.
+    pub(crate) notes: BTreeSet<String>,
+}
+
+impl Inventory {
+    /// Adds a version, and returns the one that it replaces.
+    pub(crate) fn insert(&mut self, key: VersionKey, mut version: StoredVersion) -> Option<StoredVersion> {
+        self.raise(key.subject.context(), version.id);
+        version.content.tidy();
+        self.versions.insert(key, version)
+    }
+
+    pub(crate) fn raise(&mut self, context: &ContextName, id: u32) {
+        let highest = self.highest_ids.entry(context.clone()).or_default();
+        *highest = id.max(*highest);
+    }
+
+    /// Adds a setting. Refuses a value of another shape than its kind has.
+    pub(crate) fn set(&mut self, kind: SettingKind, scope: Subject, mut value: Value) -> Result<(), String> {
+        let is_association = |one: &Value| one["resourceId"].is_string();
+        let fits = match kind {
+            SettingKind::Context | SettingKind::Config => value.is_object(),
+            SettingKind::Associations => value.as_array().is_some_and(|list| list.iter().all(is_association)),
+            SettingKind::Mode => {
+                value.as_str().and_then(registrar_model::Mode::parse).is_some_and(|mode| value == mode.name())
+            }
+        };
+        if !fits {
+            return Err(format!("{value} is not valid as the {} of {}", kind.name(), shown(&scope)));
+        }
+        if kind == SettingKind::Config {
+            value = crate::config::tidy(&value);
+        }
+        value.sort_all_objects();
+        self.settings.insert((kind, scope), value);
+        Ok(())
+    }
+
+    pub(crate) fn setting(&self, kind: SettingKind, scope: &Subject) -> Option<&Value> {
+        self.settings.get(&(kind, scope.clone()))
+    }
+
+    pub(crate) fn settings_of(&self, kind: SettingKind) -> impl Iterator<Item = (&Subject, &Value)> {
+        self.settings.iter().filter(move |(key, _)| key.0 == kind).map(|(key, value)| (&key.1, value))
+    }
+
+    pub(crate) fn own_mode(&self, scope: &Subject) -> Option<&str> {
+        self.setting(SettingKind::Mode, scope)?.as_str()
+    }
+
+    /// Returns the mode in force (rest-api.md §6.10).
+    pub(crate) fn mode(&self, subject: &Subject) -> &str {
+        let scopes = [subject.clone(), scope_of(subject.context()), scope_of(&ContextName::global())];
+        scopes.iter().find_map(|scope| self.own_mode(scope)).unwrap_or("READWRITE")
+    }
+
+    pub(crate) fn is_alias(&self, subject: &Subject) -> bool {
+        self.setting(SettingKind::Config, subject).is_some_and(|config| config["alias"].is_string())
+    }
+
+    pub(crate) fn versions_of(
+        &self,
+        subject: &Subject,
+    ) -> std::collections::btree_map::Range<'_, VersionKey, StoredVersion> {
+        self.versions.range(VersionKey::new(subject, 0)..=VersionKey::new(subject, u32::MAX))
+    }
+
+    pub(crate) fn has_versions(&self, subject: &Subject) -> bool {
+        self.versions_of(subject).next().is_some()
+    }
+
+    /// Returns the subjects that have a version, live or soft-deleted.
+    pub(crate) fn subjects(&self) -> BTreeSet<&Subject> {
+        self.versions.keys().map(|key| &key.subject).collect()
+    }
+
+    /// Returns every subject and context that has a version or a setting.
+    pub(crate) fn scopes(&self) -> BTreeSet<Subject> {
+        self.subjects().into_iter().chain(self.settings.keys().map(|key| &key.1)).cloned().collect()
+    }
+}
+
+pub(crate) fn scope_of(context: &ContextName) -> Subject {
+    Subject::new(context.clone(), "")
+}
+
+/// Returns the name of a scope in paths, files and messages. The top level is `:.:`.
+pub(crate) fn shown(scope: &Subject) -> String {
+    Some(scope.to_string()).filter(|name| !name.is_empty()).unwrap_or_else(|| ":.:".to_owned())
+}

@@ -1,0 +1,30 @@
+//! Moving or checking a whole registry: import, export, apply and verify. Results are values, which the caller prints.
+//!
+//! Every source is read into one `Inventory` (`sources/`), and so is the target. An import is the difference between the two:
+//! `import/preflight.rs` decides it, `import/writer.rs` writes it. All of it uses the API, and nothing knows the table.
+
+mod api;
+mod apply;
+mod config;
+mod export;
+mod files;
+mod finding;
+mod import;
+mod inventory;
+mod order;
+mod soundness;
+mod sources;
+mod verify;
+mod version;
+mod workers;
+
+pub use api::Api;
+pub use apply::{Application, SchemaFolder};
+pub use export::{Export, Exported};
+pub use finding::Finding;
+pub use import::{Comparison, Count, Import, ImportOptions, Mapping, Origin, Outcome, PlanSummary, Source};
+pub use verify::{Verified, verify};
+pub use workers::Workers;
+
+/// Takes a line for the user while the work goes on: a warning, or what was left out.
+pub type Note = fn(&str);

@@ -1,0 +1,76 @@
+//! What must hold within one inventory: an id has one content, references resolve, texts are schemas.
+
+use crate::finding::Finding;
+use crate::inventory::Inventory;
+use crate::order::waves;
+use crate::version::VersionKey;
+use registrar_formats::{NamedText, Strictness};
+use registrar_model::{SchemaId, SchemaType, Version};
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+/// Returns what is wrong with ids, numbers and references.
+pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
+    let ordered: BTreeSet<_> = waves(inventory).into_iter().flatten().collect();
+    let (mut findings, mut first_use) = (Vec::new(), HashMap::new());
+    for (key, version) in &inventory.versions {
+        let mut found = |kind, what: String| {
+            findings.push(Finding::new(kind, &key.subject, format!("version {} {what}", key.number)));
+        };
+        let (other, content) = *first_use.entry((key.subject.context(), version.id)).or_insert((key, &version.content));
+        if *content != version.content {
+            found("id", format!("has id {}, which is another schema in {other}", version.id));
+        }
+        if SchemaId::new(version.id.into()).is_none() || Version::new(key.number.into()).is_none() {
+            found("id", format!("or its id {} is out of range", version.id));
+        }
+        for target in version.content.targets(key).filter(|target| !inventory.versions.contains_key(target)) {
+            found("reference", format!("refers to {target}, which is missing"));
+        }
+        if !ordered.contains(key) {
+            found("reference", "has references that lead into a circle".to_owned());
+        }
+    }
+    findings
+}
+
+/// Returns the text that a registry stores for a version (rest-api.md §6.11).
+pub(crate) fn canonical_text(inventory: &Inventory, key: &VersionKey) -> Result<String, Finding> {
+    let content = &inventory.versions[key].content;
+    let invalid =
+        |why: String| Finding::new("text", &key.subject, format!("version {} is not valid: {why}", key.number));
+    let schema_type = SchemaType::parse(&content.schema_type);
+    let schema_type = schema_type.ok_or_else(|| invalid(format!("the type {} is unknown", content.schema_type)))?;
+    let parsed =
+        registrar_formats::parse(schema_type, &content.schema, &referenced_texts(inventory, key), Strictness::Existing);
+    let text = parsed.and_then(|schema| schema.check_remote().map(|()| schema.text().to_owned()));
+    text.map_err(|error| invalid(error.to_string()))
+}
+
+/// Returns whether a registry stores a version as this text, with or without normalization.
+pub(crate) fn is_stored_as(inventory: &Inventory, key: &VersionKey, text: &str) -> bool {
+    let (content, references) = (&inventory.versions[key].content, referenced_texts(inventory, key));
+    let parse = |of| registrar_formats::parse(of, &content.schema, &references, Strictness::Existing).ok();
+    SchemaType::parse(&content.schema_type)
+        .and_then(parse)
+        .is_some_and(|schema| schema.text() == text || schema.normalized().is_ok_and(|normal| normal.text() == text))
+}
+
+/// Resolves references depth first, each name once (rest-api.md §6.9). [`check`] reports those that are missing.
+fn referenced_texts(inventory: &Inventory, key: &VersionKey) -> Vec<NamedText> {
+    let (mut texts, mut seen) = (Vec::new(), HashSet::new());
+    let mut stack = vec![(None, key.subject.context(), inventory.versions[key].content.references.iter())];
+    while let Some((text, context, references)) = stack.last_mut() {
+        let Some(reference) = references.next() else {
+            texts.extend(text.take());
+            stack.pop();
+            continue;
+        };
+        if seen.insert(&reference.name)
+            && let Some((key, target)) = inventory.versions.get_key_value(&reference.target(context))
+        {
+            let text = NamedText { name: reference.name.clone(), text: target.content.schema.clone() };
+            stack.push((Some(text), key.subject.context(), target.content.references.iter()));
+        }
+    }
+    texts
+}

@@ -1,0 +1,93 @@
+//! An inventory as one file of JSON Lines. `docs/guides/export.md` has the format.
+
+use super::signature::{self, SigningKey};
+use crate::files::checksum;
+use crate::inventory::{Inventory, SettingKind, scope_of, shown};
+use crate::version::NamedVersion;
+use registrar_model::Subject;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::path::Path;
+
+const HEADER: &str = r#"{"format":"registrar-bundle","version":1}"#;
+const BEFORE_CHECKSUM: &str = r#"{"sha256":""#;
+const BEFORE_RECORD: &str = r#"","record":"#;
+
+#[derive(Serialize, Deserialize)]
+#[serde(tag = "type", rename_all = "camelCase")]
+enum Record {
+    Version(Box<NamedVersion>),
+    Setting { kind: SettingKind, scope: String, value: Value },
+    HighestId { scope: String, id: u32 },
+}
+
+#[derive(Serialize, Deserialize)]
+struct Trailer {
+    records: usize,
+    sha256: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ed25519: Option<String>,
+}
+
+/// Returns the bundle. Equal inventories give equal bytes.
+pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
+    let versions = inventory.versions.iter().map(|(key, stored)| {
+        Record::Version(
+            NamedVersion { subject: shown(&key.subject), version: key.number, stored: stored.clone() }.into(),
+        )
+    });
+    let settings = inventory.settings.iter();
+    let settings = settings.map(|((kind, scope), value)| Record::Setting {
+        kind: *kind,
+        scope: shown(scope),
+        value: value.clone(),
+    });
+    let ids =
+        inventory.highest_ids.iter().map(|(context, &id)| Record::HighestId { scope: shown(&scope_of(context)), id });
+    let (mut text, mut records) = (format!("{HEADER}\n"), 0);
+    for record in versions.chain(settings).chain(ids) {
+        let record = json!(record).to_string();
+        text.extend([BEFORE_CHECKSUM, &checksum(&record), BEFORE_RECORD, &record, "}\n"]);
+        records += 1;
+    }
+    let trailer = Trailer { records, sha256: checksum(&text), ed25519: key.map(|key| key.sign(&text)) };
+    text + &json!(trailer).to_string() + "\n"
+}
+
+/// Reads a bundle. With a public key it must be signed by that key.
+pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, String> {
+    if text.lines().next() != Some(HEADER) {
+        return Err(format!("line 1 is not {HEADER}"));
+    }
+    let (body, last) = text.split_at(text.trim_end().rfind('\n').map_or(0, |end| end + 1));
+    let trailer: Trailer = serde_json::from_str(last).map_err(|_| "the bundle is cut off: its last line is missing")?;
+    let mut inventory = Inventory::default();
+    for (line, number) in body.lines().zip(1..).skip(1) {
+        add(&mut inventory, line).map_err(|why| format!("line {number}: {why}"))?;
+    }
+    if trailer.sha256 != checksum(body) || trailer.records != body.lines().skip(1).count() {
+        return Err("the last line does not fit the others: lines were added, removed or moved".to_owned());
+    }
+    match (public_key, trailer.ed25519) {
+        (Some(key), Some(signed)) => signature::verify(key, body, &signed)?,
+        (Some(_), None) => return Err("the bundle is not signed".to_owned()),
+        (None, Some(_)) => inventory.notes.extend(["the signature is not checked without --public-key".to_owned()]),
+        (None, None) => {}
+    }
+    Ok(inventory)
+}
+
+fn add(inventory: &mut Inventory, line: &str) -> Result<(), String> {
+    let parts = line.strip_prefix(BEFORE_CHECKSUM).and_then(|rest| rest.strip_suffix('}')?.split_once(BEFORE_RECORD));
+    let (_, record) = parts.filter(|(sum, record)| *sum == checksum(record)).ok_or("the checksum is wrong")?;
+    match serde_json::from_str(record).map_err(|error| error.to_string())? {
+        Record::Version(named) => {
+            if inventory.insert(named.key(), named.stored).is_some() {
+                return Err("an earlier line has this version".to_owned());
+            }
+        }
+        Record::Setting { kind, scope, value } => inventory.set(kind, Subject::parse(&scope), value)?,
+        Record::HighestId { scope, id } => inventory.raise(Subject::parse(&scope).context(), id),
+    }
+    Ok(())
+}

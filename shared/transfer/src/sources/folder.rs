@@ -1,0 +1,213 @@
+//! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/guides/export.md` has the format.
+
+use crate::config;
+use crate::files::{self, at, checksum};
+use crate::inventory::{Inventory, SettingKind, scope_of, shown};
+use crate::version::{Content, StoredReference, StoredState, StoredVersion, VersionKey};
+use registrar_formats::json_text::indented;
+use registrar_model::Subject;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+const MANIFEST: &str = "subject.json";
+const EXTENSIONS: [(&str, &str); 3] = [("AVRO", "avsc"), ("PROTOBUF", "proto"), ("JSON", "json")];
+const MAX_NAME_CHARACTERS: usize = 100;
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+struct Manifest {
+    /// `None` if the folder has the name of the subject.
+    subject: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    highest_id: Option<u32>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    settings: BTreeMap<SettingKind, Value>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    versions: BTreeMap<u32, VersionDetails>,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+struct VersionDetails {
+    id: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    guid: Option<String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    deleted: bool,
+    #[serde(skip_serializing_if = "StoredState::is_enabled")]
+    state: StoredState,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    references: Vec<StoredReference>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    metadata: Option<Value>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rule_set: Option<Value>,
+}
+
+/// Whether the reader of a folder uses its ids.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum FolderIds {
+    Required,
+    Unused,
+}
+
+/// Writes a folder. With `replaces`, the files of an earlier export are removed; all other files stay.
+pub(crate) fn write(inventory: &Inventory, root: &Path, replaces: bool) -> Result<(), String> {
+    let mut scopes = inventory.scopes();
+    scopes.extend(inventory.highest_ids.keys().map(scope_of));
+    let mut folders = BTreeMap::new();
+    for scope in &scopes {
+        folders.insert(root.join(folder_name(scope)), files_of(inventory, scope)?);
+    }
+    fs::create_dir_all(root).map_err(at(root))?;
+    let earlier = entries(root)?;
+    if !replaces && !earlier.is_empty() {
+        return Err(at(root)("the folder is not empty; --replace writes over an earlier export"));
+    }
+    refuse_links(&earlier)?;
+    earlier.iter().filter(|folder| folder.join(MANIFEST).is_file()).try_for_each(|folder| clear(folder))?;
+    for (folder, texts) in folders {
+        fs::create_dir_all(&folder).map_err(at(&folder))?;
+        texts.iter().try_for_each(|(name, text)| fs::write(folder.join(name), text)).map_err(at(&folder))?;
+    }
+    Ok(())
+}
+
+/// A checkout may have links that lead out of the folder: to a file that an export would replace, or to a secret that an error
+/// would quote.
+fn refuse_links(top: &BTreeSet<PathBuf>) -> Result<(), String> {
+    let below = top.iter().filter(|path| path.is_dir()).map(|folder| entries(folder)).collect::<Result<Vec<_>, _>>()?;
+    let link = top.iter().chain(below.iter().flatten()).find(|path| path.is_symlink());
+    link.map_or(Ok(()), |link| Err(at(link)("a folder of schemas has no symbolic link")))
+}
+
+fn clear(folder: &Path) -> Result<(), String> {
+    for file in entries(folder)?
+        .iter()
+        .filter(|file| file.ends_with(MANIFEST) || (type_of(file).is_some() && number_of(file).is_some()))
+    {
+        fs::remove_file(file).map_err(at(file))?;
+    }
+    if fs::read_dir(folder).map_err(at(folder))?.next().is_none() {
+        fs::remove_dir(folder).map_err(at(folder))?;
+    }
+    Ok(())
+}
+
+/// Returns the names and texts of the files of a scope.
+fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, String)>, String> {
+    let kinds = [SettingKind::Context, SettingKind::Associations, SettingKind::Config, SettingKind::Mode];
+    let mut manifest = Manifest {
+        subject: Some(shown(scope)),
+        highest_id: inventory.highest_ids.get(scope.context()).copied().filter(|_| scope.is_context()),
+        settings: kinds.into_iter().filter_map(|kind| Some((kind, inventory.setting(kind, scope)?.clone()))).collect(),
+        versions: BTreeMap::new(),
+    };
+    let mut texts = Vec::new();
+    for (key, version) in inventory.versions_of(scope) {
+        let StoredVersion { id, guid, deleted, state, content } = version.clone();
+        let Content { schema_type, references, metadata, rule_set, schema } = content;
+        let known = EXTENSIONS.into_iter().find(|(name, _)| *name == schema_type);
+        let (_, extension) = known.ok_or_else(|| format!("{key} has the unknown type {schema_type}"))?;
+        let is_json = serde_json::from_str::<serde::de::IgnoredAny>(&schema).is_ok();
+        texts.push((format!("v{}.{extension}", key.number), if is_json { indented(&schema) } else { schema }));
+        manifest
+            .versions
+            .insert(key.number, VersionDetails { id: Some(id), guid, deleted, state, references, metadata, rule_set });
+    }
+    texts.push((MANIFEST.to_owned(), format!("{:#}\n", json!(manifest))));
+    Ok(texts)
+}
+
+/// Returns a name that no other scope has, also on a file system that ignores case.
+fn folder_name(scope: &Subject) -> String {
+    let name = shown(scope);
+    let plain = name.to_ascii_lowercase().replace(|one: char| !one.is_ascii_alphanumeric() && !"-.".contains(one), "_");
+    let plain: String = plain.trim_matches('.').chars().take(MAX_NAME_CHARACTERS).collect();
+    if plain == name { name } else { format!("{plain}+{}", &checksum(&name)[..16]) }
+}
+
+pub(crate) fn read(root: &Path, ids: FolderIds) -> Result<Inventory, String> {
+    let (mut inventory, mut seen) = (Inventory::default(), BTreeSet::new());
+    let top = entries(root)?;
+    refuse_links(&top)?;
+    for path in top {
+        if path.is_dir() {
+            let scope = read_scope(&mut inventory, &path, ids)?;
+            if let Some(scope) = seen.replace(scope) {
+                return Err(at(&path)(format!("another folder has the subject {}", shown(&scope))));
+            }
+        } else if type_of(&path).is_some() {
+            return Err(at(&path)("a schema belongs into the folder of its subject, as in orders-value/v1.avsc"));
+        }
+    }
+    Ok(inventory)
+}
+
+fn read_manifest(path: &Path) -> Result<Manifest, String> {
+    if !path.exists() {
+        return Ok(Manifest::default());
+    }
+    let manifest: Manifest = serde_json::from_str(&files::read(path)?).map_err(at(path))?;
+    let mut members = manifest.settings.get(&SettingKind::Config).and_then(Value::as_object).into_iter().flatten();
+    if let Some((name, _)) = members.find(|(name, _)| !config::MEMBERS.contains(&name.as_str())) {
+        return Err(at(path)(format!("config has no member {name}, but {}", config::MEMBERS.join(", "))));
+    }
+    Ok(manifest)
+}
+
+fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Result<Subject, String> {
+    let path = folder.join(MANIFEST);
+    let Manifest { subject, highest_id, settings, mut versions } = read_manifest(&path)?;
+    let scope =
+        Subject::parse(&subject.unwrap_or_else(|| folder.file_name().unwrap_or_default().display().to_string()));
+    if let Some(id) = highest_id {
+        inventory.raise(scope.context(), id);
+    }
+    settings.into_iter().try_for_each(|(kind, value)| inventory.set(kind, scope.clone(), value)).map_err(at(&path))?;
+    for file in entries(folder)?.iter().filter(|file| **file != path) {
+        if file.is_dir() {
+            return Err(at(file)("the folder of a subject has no folders"));
+        }
+        let schema_type = match type_of(file) {
+            Some(known) => known,
+            None if number_of(file).is_some() => return Err(at(file)("a version ends in .avsc, .proto or .json")),
+            None => continue,
+        };
+        let number = number_of(file).ok_or_else(|| at(file)("name the file by its version, as in v1.avsc"))?;
+        let VersionDetails { id, guid, deleted, state, references, metadata, rule_set } =
+            versions.remove(&number).unwrap_or_default();
+        let id = id
+            .or((ids == FolderIds::Unused).then_some(0))
+            .ok_or_else(|| at(&path)(format!("version {number} has no id")))?;
+        let content =
+            Content { schema_type: schema_type.to_owned(), references, metadata, rule_set, schema: files::read(file)? };
+        let version = StoredVersion { id, guid, deleted, state, content };
+        if inventory.insert(VersionKey::new(&scope, number), version).is_some() {
+            return Err(at(file)("another file has this version"));
+        }
+    }
+    versions.keys().next().map_or(Ok(scope), |number| Err(at(&path)(format!("version {number} has no file"))))
+}
+
+fn type_of(file: &Path) -> Option<&'static str> {
+    let extension = file.extension()?;
+    EXTENSIONS.into_iter().find_map(|(name, known)| (extension == known).then_some(name))
+}
+
+fn number_of(file: &Path) -> Option<u32> {
+    file.file_stem()?.to_str()?.strip_prefix('v')?.parse().ok()
+}
+
+/// Returns what a folder has, without hidden entries such as `.git`.
+fn entries(folder: &Path) -> Result<BTreeSet<PathBuf>, String> {
+    let all: Vec<_> = fs::read_dir(folder).and_then(Iterator::collect).map_err(at(folder))?;
+    Ok(all
+        .iter()
+        .filter(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."))
+        .map(fs::DirEntry::path)
+        .collect())
+}

@@ -1,0 +1,93 @@
+//! A registry of AWS Glue. Its versions have UUIDs, so the import gives them ids.
+
+use crate::inventory::{Inventory, LEVEL, SettingKind};
+use crate::version::{Content, StoredState, StoredVersion, VersionKey};
+use crate::workers::Workers;
+use registrar_client::{AwsReader, Failure};
+use registrar_model::Subject;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, HashMap};
+
+/// Glue's UUID of each version.
+pub(crate) type Uuids = BTreeMap<VersionKey, String>;
+
+/// Reads a registry. Every id is 0 until [`assign_ids`].
+pub(crate) async fn read(glue: &AwsReader, registry: &str, workers: Workers) -> Result<(Inventory, Uuids), Failure> {
+    let schemas = list(glue, "AWSGlue.ListSchemas", json!({ "RegistryId": { "RegistryName": registry } })).await?;
+    let read = async |entry: Value| read_schema(glue, registry, member(&entry, "SchemaName")?).await;
+    let (mut inventory, mut uuids) = (Inventory::default(), Uuids::new());
+    for (part, named) in workers.each("reading", schemas, read).await? {
+        inventory.versions.extend(part.versions);
+        inventory.settings.extend(part.settings);
+        inventory.notes.extend(part.notes);
+        uuids.extend(named);
+    }
+    Ok((inventory, uuids))
+}
+
+async fn read_schema(glue: &AwsReader, registry: &str, name: &str) -> Result<(Inventory, Uuids), Failure> {
+    let request = json!({ "SchemaId": { "RegistryName": registry, "SchemaName": name } });
+    let schema = glue.call("AWSGlue.GetSchema", &request).await?;
+    let (subject, mut part, mut uuids) = (Subject::parse(name), Inventory::default(), Uuids::new());
+    match member::<&str>(&schema, "Compatibility")? {
+        "DISABLED" => part.set(SettingKind::Mode, subject.clone(), json!("READONLY"))?,
+        level => {
+            part.set(SettingKind::Config, subject.clone(), json!({ LEVEL: level.replace("_ALL", "_TRANSITIVE") }))?;
+        }
+    }
+    for entry in list(glue, "AWSGlue.ListSchemaVersions", request).await? {
+        let key = VersionKey::new(&subject, member(&entry, "VersionNumber")?);
+        if entry["Status"] != "AVAILABLE" {
+            part.notes.insert(format!("{key} is left out: its status is {}", entry["Status"]));
+            continue;
+        }
+        let uuid: String = member(&entry, "SchemaVersionId")?;
+        let version = glue.call("AWSGlue.GetSchemaVersion", &json!({ "SchemaVersionId": uuid })).await?;
+        let content = Content {
+            schema_type: member(&schema, "DataFormat")?,
+            schema: member(&version, "SchemaDefinition")?,
+            ..Content::default()
+        };
+        part.insert(
+            key.clone(),
+            StoredVersion { id: 0, guid: None, deleted: false, state: StoredState::default(), content },
+        );
+        uuids.insert(key, uuid);
+    }
+    Ok((part, uuids))
+}
+
+async fn list(glue: &AwsReader, target: &str, mut request: Value) -> Result<Vec<Value>, Failure> {
+    let mut entries = Vec::new();
+    request["MaxResults"] = json!(100);
+    loop {
+        let page = glue.call(target, &request).await?;
+        entries.extend(member::<Vec<Value>>(&page, "Schemas")?);
+        let Some(token) = page["NextToken"].as_str().filter(|token| !token.is_empty()) else { return Ok(entries) };
+        request["NextToken"] = token.into();
+    }
+}
+
+fn member<'a, T: Deserialize<'a>>(answer: &'a Value, name: &str) -> Result<T, String> {
+    T::deserialize(&answer[name]).map_err(|error| format!("{name} in an answer of Glue is not understood: {error}"))
+}
+
+/// Gives each content the id that it has on the target, or else a new one. So a second import finds the ids of the first.
+pub(crate) fn assign_ids(source: &mut Inventory, target: &Inventory, lowest: u32) {
+    let mut known: HashMap<_, _> =
+        target.versions.iter().map(|(key, found)| ((key.subject.context(), &found.content), found.id)).collect();
+    let mut highest_ids = target.highest_ids.clone();
+    for (key, StoredVersion { id, content, .. }) in &mut source.versions {
+        let context = key.subject.context();
+        let draw = || {
+            let highest = highest_ids.entry(context.clone()).or_default();
+            *highest = highest.saturating_add(1).max(lowest);
+            *highest
+        };
+        *id = match target.versions.get(key).filter(|found| found.content == *content) {
+            Some(found) => found.id,
+            None => *known.entry((context, content)).or_insert_with(draw),
+        };
+    }
+}

@@ -1,0 +1,8 @@
+//! The forms that an inventory is read from. A bundle and a folder are written, too.
+
+pub(crate) mod bundle;
+pub(crate) mod folder;
+pub(crate) mod glue;
+pub(crate) mod server;
+pub(crate) mod signature;
+pub(crate) mod topic_dump;

@@ -1,0 +1,142 @@
+//! The records of a `_schemas` topic, one on a line, replayed in their order.
+
+use crate::inventory::{Inventory, SettingKind, scope_of};
+use crate::version::{NamedVersion, VersionKey};
+use registrar_model::{ContextName, Subject};
+use serde::Deserialize;
+use serde_json::{Deserializer, Value, json};
+
+const NO_KEY: &str = "the line has no key with `keytype`; print the topic with its keys (print.key=true)";
+
+pub(crate) fn read(text: &str) -> Result<Inventory, String> {
+    // A line that is cut after its separator would count as a tombstone.
+    if !text.is_empty() && !text.ends_with(['\n', '}']) && !text.ends_with("null") {
+        return Err("the last line is cut off".to_owned());
+    }
+    let (mut inventory, mut replayed, mut ignored) = (Inventory::default(), 0, 0);
+    for (line, number) in text.lines().zip(1..) {
+        if line.trim().is_empty() || line.starts_with("Processed a total of") || line.starts_with("% Reached end of") {
+            continue;
+        }
+        let at_line = |why| format!("line {number}: {why}");
+        let record = TopicRecord::parse(line).map_err(at_line)?;
+        if record.has_lost_a_race().map_err(at_line)? {
+            ignored += 1;
+        } else {
+            record.replay(&mut inventory).map_err(at_line)?;
+            replayed += 1;
+        }
+    }
+    let misplaced = format!("{ignored} records do not count, because their `seq` is not their offset");
+    if ignored > replayed {
+        return Err(format!("{misplaced}; dump the registry's own topic, not a copy"));
+    }
+    inventory.notes.extend((ignored > 0).then_some(misplaced));
+    if replayed > 0 { Ok(inventory) } else { Err("the dump has no record".to_owned()) }
+}
+
+struct TopicRecord {
+    key: Value,
+    /// Null for a tombstone.
+    value: Value,
+    offset: Option<u64>,
+}
+
+impl TopicRecord {
+    /// Reads a key and a value with a separator between them, or the JSON envelope of `kcat -J` and `rpk`.
+    fn parse(line: &str) -> Result<Self, String> {
+        let (before, line) = line.split_at(line.find('{').ok_or(NO_KEY)?);
+        let mut values = Deserializer::from_str(line).into_iter::<Value>();
+        let first = values.next().ok_or(NO_KEY)?.map_err(|error| format!("the key is not JSON: {error}"))?;
+        if first.get("keytype").is_none() {
+            let member = |value: &Value| value.as_str().map_or_else(|| Ok(value.clone()), json_or_null);
+            let value = member(first.get("payload").unwrap_or(&first["value"]))?;
+            return Ok(Self { key: member(&first["key"])?, value, offset: first["offset"].as_u64() });
+        }
+        let rest = &line[values.byte_offset()..];
+        if rest.is_empty() {
+            return Err("the line ends after the key".to_owned());
+        }
+        let offset = before
+            .split_once("Offset:")
+            .and_then(|(_, rest)| rest.split(|one: char| !one.is_ascii_digit()).next()?.parse().ok());
+        let value = json_or_null(rest.trim_start_matches(|one: char| one != '{' && !one.is_alphanumeric()))?;
+        Ok(Self { key: first, value, offset })
+    }
+
+    fn replay(&self, inventory: &mut Inventory) -> Result<(), String> {
+        let Self { key, value, .. } = self;
+        let key_type = key["keytype"].as_str().ok_or(NO_KEY)?;
+        let scope = Subject::parse(key["subject"].as_str().unwrap_or_default());
+        match key_type {
+            "SCHEMA" if value.is_null() => drop(inventory.versions.remove(&VersionKey::new(&scope, number(key)?))),
+            "SCHEMA" => add_version(inventory, value)?,
+            "DELETE_SUBJECT" if !value.is_null() => {
+                // Redpanda names no version, and means all.
+                let last = if value.get("version").is_some() { number(value)? } else { u32::MAX };
+                let range = VersionKey::new(&scope, 0)..=VersionKey::new(&scope, last);
+                inventory.versions.range_mut(range).for_each(|(_, version)| version.deleted = true);
+            }
+            "CLEAR_SUBJECT" if !value.is_null() => {
+                inventory.versions.retain(|key, version| !(version.deleted && is_cleared(&key.subject, &scope)));
+            }
+            "CONFIG" => set(inventory, SettingKind::Config, scope, value)?,
+            "MODE" => set(inventory, SettingKind::Mode, scope, &value["mode"])?,
+            "CONTEXT" => {
+                let context =
+                    key["context"].as_str().and_then(ContextName::parse_lenient).ok_or("the key has no context")?;
+                let record = if value.is_null() || context.is_default() { Value::Null } else { json!({}) };
+                set(inventory, SettingKind::Context, scope_of(&context), &record)?;
+            }
+            "NOOP" | "DELETE_SUBJECT" | "CLEAR_SUBJECT" => {}
+            other => inventory.notes.extend([format!("records of the type {other:?} are not imported")]),
+        }
+        Ok(())
+    }
+
+    /// Redpanda's writers put the offset that they expect into the key. A record at another offset was never acknowledged.
+    fn has_lost_a_race(&self) -> Result<bool, String> {
+        let Some(expected) = self.key["seq"].as_u64().filter(|_| !self.value.is_null()) else { return Ok(false) };
+        let offset =
+            self.offset.ok_or("a key with `seq` counts only at that offset; print the offsets (print.offset=true)")?;
+        Ok(offset != expected)
+    }
+}
+
+fn json_or_null(text: &str) -> Result<Value, String> {
+    if matches!(text.trim(), "" | "null" | "NULL") {
+        return Ok(Value::Null);
+    }
+    serde_json::from_str(text).map(Value::Object).map_err(|error| format!("the value is not a JSON object: {error}"))
+}
+
+fn number(object: &Value) -> Result<u32, String> {
+    u32::deserialize(&object["version"]).map_err(|error| format!("`version` is wrong: {error}"))
+}
+
+/// Returns whether the switch of a scope to IMPORT has dropped the soft-deleted versions of a subject (rest-api.md §6.5).
+fn is_cleared(subject: &Subject, scope: &Subject) -> bool {
+    let context = scope.context();
+    subject == scope
+        || (scope.is_context() && (context.is_default() || context.is_global() || context == subject.context()))
+}
+
+fn add_version(inventory: &mut Inventory, value: &Value) -> Result<(), String> {
+    if value["metadata"]["properties"].get("__enc__").is_some() {
+        return Err("the source has encrypted this metadata; import from its URL".to_owned());
+    }
+    let named = NamedVersion::deserialize(value).map_err(|error| error.to_string())?;
+    let (key, id) = (named.key(), named.stored.id);
+    if let Some(old) = inventory.insert(key.clone(), named.stored).filter(|old| old.id != id) {
+        inventory.notes.insert(format!("{key} had id {} before id {id}; only the later record is imported", old.id));
+    }
+    Ok(())
+}
+
+fn set(inventory: &mut Inventory, kind: SettingKind, scope: Subject, value: &Value) -> Result<(), String> {
+    if value.is_null() {
+        inventory.settings.remove(&(kind, scope));
+        return Ok(());
+    }
+    inventory.set(kind, scope, value.clone())
+}

@@ -1,0 +1,121 @@
+//! The check of a running registry: all ways to one schema must agree. It only reads.
+
+use crate::api::{Api, by_id};
+use crate::finding::Finding;
+use crate::inventory::{Inventory, shown};
+use crate::soundness;
+use crate::sources::server;
+use crate::version::{Content, StoredVersion, VersionKey};
+use registrar_api::SchemaString;
+use registrar_client::{Call, Failure, Transport, calls};
+use registrar_model::Subject;
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What was checked, and what is wrong.
+#[derive(Debug, Serialize)]
+pub struct Verified {
+    /// The number of subjects.
+    pub subjects: usize,
+    /// The number of versions.
+    pub versions: usize,
+    /// The number of ids.
+    pub ids: usize,
+    /// The broken invariants.
+    pub findings: Vec<Finding>,
+}
+
+/// Reads the whole registry, and fetches each schema in every way.
+pub async fn verify(api: &Api) -> Result<Verified, Failure> {
+    let inventory = server::read(api, &BTreeSet::new()).await?;
+    let findings = check_answers(api, &inventory).await?;
+    Ok(Verified {
+        subjects: inventory.subjects().len(),
+        versions: inventory.versions.len(),
+        ids: ids(&inventory).len(),
+        findings,
+    })
+}
+
+async fn check_answers(api: &Api, inventory: &Inventory) -> Result<Vec<Finding>, Failure> {
+    let mut findings = soundness::check(inventory);
+    findings.extend(inventory.versions.keys().filter_map(|key| soundness::canonical_text(inventory, key).err()));
+    // The path of these subjects leads elsewhere.
+    let has_path = |subject: &Subject| !subject.is_context() && !inventory.is_alias(subject);
+    let subjects = inventory.subjects().into_iter().filter(|subject| has_path(subject));
+    let targets = referrers(inventory).into_iter().filter(|(target, _)| has_path(&target.subject));
+    let found = [
+        api.workers.each("ids", ids(inventory), async |(key, version)| check_id(api, key, version).await).await?,
+        api.workers.each("guids", ids(inventory), async |(key, version)| check_guid(api, key, version).await).await?,
+        api.workers.each("subjects", subjects, async |subject| check_latest(api, inventory, subject).await).await?,
+        api.workers
+            .each("references", targets, async |(target, ids)| check_referrers(api, &target, &ids).await)
+            .await?,
+    ];
+    findings.extend(found.into_iter().flatten().flatten());
+    findings.sort();
+    Ok(findings)
+}
+
+/// Returns one version for each id of each context.
+pub(crate) fn ids(inventory: &Inventory) -> Vec<(&VersionKey, &StoredVersion)> {
+    let mut seen = BTreeSet::new();
+    inventory.versions.iter().filter(|(key, version)| seen.insert((key.subject.context(), version.id))).collect()
+}
+
+/// Fetches a schema as a consumer does.
+pub(crate) async fn check_id(api: &Api, key: &VersionKey, version: &StoredVersion) -> Result<Option<Finding>, Failure> {
+    let why = match content_at(api, by_id(key.subject.context(), version.id, false)).await? {
+        Some(content) if content == version.content => return Ok(None),
+        Some(_) => "answers another schema",
+        None => "is not found",
+    };
+    Ok(Some(Finding::new("id", &key.subject, format!("id {} of version {} {why}", version.id, key.number))))
+}
+
+async fn check_guid(api: &Api, key: &VersionKey, version: &StoredVersion) -> Result<Option<Finding>, Failure> {
+    let Some(guid) = &version.guid else { return Ok(None) };
+    let why = match content_at(api, calls::schema_by_guid(guid)).await? {
+        _ if version.content.guid().as_ref() != Ok(guid) => "is not the hash of its content",
+        Some(content) if content.schema == version.content.schema => return Ok(None),
+        Some(_) => "answers another schema",
+        None => "is not found",
+    };
+    Ok(Some(Finding::new("guid", &key.subject, format!("guid {guid} of version {} {why}", key.number))))
+}
+
+async fn content_at(api: &Api, call: Call<SchemaString<'static>>) -> Result<Option<Content>, Failure> {
+    let Some(answer) = api.find(call.clone().whole()).await? else { return Ok(None) };
+    let mut content = Content::answered(answer).map_err(|error| api.unreadable(&call.method, &call.path, &error))?;
+    content.tidy();
+    Ok(Some(content))
+}
+
+async fn check_latest(api: &Api, inventory: &Inventory, subject: &Subject) -> Result<Option<Finding>, Failure> {
+    let Some((key, version)) = inventory.versions_of(subject).rfind(|(_, version)| version.is_usable()) else {
+        return Ok(None);
+    };
+    let answer = api.find(calls::version(shown(subject), "latest").whole()).await?;
+    let differs = answer.is_none_or(|latest| (latest.typed.version, latest.typed.id) != (key.number, version.id));
+    Ok(differs
+        .then(|| Finding::new("latest", subject, format!("it is not version {} with id {}", key.number, version.id))))
+}
+
+/// Returns the ids of the live referrers of each live version.
+fn referrers(inventory: &Inventory) -> BTreeMap<VersionKey, BTreeSet<u32>> {
+    let mut referrers: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for (key, version) in inventory.versions.iter().filter(|(_, version)| !version.deleted) {
+        for target in version.content.targets(key) {
+            referrers.entry(target).or_default().insert(version.id);
+        }
+    }
+    referrers.retain(|target, _| inventory.versions.get(target).is_some_and(|version| !version.deleted));
+    referrers
+}
+
+/// A registry that does not know a referrer would let its target be deleted.
+async fn check_referrers(api: &Api, target: &VersionKey, ids: &BTreeSet<u32>) -> Result<Option<Finding>, Failure> {
+    let unknown = ids - &api.numbers(calls::referenced_by(shown(&target.subject), target.number)).await?;
+    let message = format!("version {} does not list its referrers {unknown:?}", target.number);
+    Ok((!unknown.is_empty()).then(|| Finding::new("reference", &target.subject, message)))
+}
