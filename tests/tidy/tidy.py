@@ -32,7 +32,7 @@ MAY_USE = {
     "registrar-dynamodb": {"registrar-store"},
     "registrar-embedded": {"registrar-store"},
     "registrar-registry": {"registrar-access", "registrar-content-rules", "registrar-formats", "registrar-store", "registrar-model"},
-    "registrar-http": {"registrar-access", "registrar-cedar", "registrar-identity",
+    "registrar-http": {"registrar-access", "registrar-api", "registrar-cedar", "registrar-identity",
                        "registrar-registry", "registrar-formats", "registrar-store", "registrar-model"},
     "registrar-lambda": {"registrar-access", "registrar-identity",
                          "registrar-dynamodb", "registrar-http", "registrar-registry", "registrar-store", "registrar-model"},
@@ -200,6 +200,14 @@ def check_closures(meta):
             problem("serde_json", "is built with %s" % ", ".join(NO_SERDE_JSON_FEATURES & set(node["features"])))
 
 
+def check_generators():
+    """No program compiles what only writes documents. `cargo metadata` adds the features that tests ask for, so `cargo tree` tells."""
+    programs = [argument for name in [*CODECS_OF_FUNCTIONS, "registrar"] for argument in ("--package", name)]
+    crates = run("cargo", "tree", "--locked", "--edges", "normal", "--prefix", "none", *programs)
+    if re.search(r"^schemars ", crates, re.M):
+        problem("schemars", "is compiled into a program; `cargo tree --invert schemars` shows the way")
+
+
 def check_dependencies_are_explained(meta):
     architecture = text_of("docs/internals/architecture.md") if (ROOT / "docs/internals/architecture.md").exists() else ""
     members = set(meta["workspace_members"])
@@ -208,32 +216,6 @@ def check_dependencies_are_explained(meta):
     for name in sorted(used):
         if "`%s`" % name not in architecture:
             problem("docs/internals/architecture.md", "does not say what `%s` is for" % name)
-
-
-def check_error_table():
-    code = text_of("shared/http/src/error.rs")
-    enum = re.search(r"pub enum ErrorCode \{(.*?)\n\}", code, re.S).group(1)
-    in_code = {(int(number), name) for name, number in re.findall(r"^\s*(\w+) = (\d+),", enum, re.M)}
-    table = text_of("docs/reference/errors.md")
-    in_docs = {(int(number), name) for number, name in re.findall(r"^\| (\d+) \| `(\w+)` \|", table, re.M)}
-    for number, name in sorted(in_code - in_docs):
-        problem("docs/reference/errors.md", "lacks %d %s" % (number, name))
-    for number, name in sorted(in_docs - in_code):
-        problem("docs/reference/errors.md", "has %d %s, which the code does not" % (number, name))
-    if not in_code:
-        problem("shared/http/src/error.rs", "no error code found by tests/tidy/tidy.py")
-
-
-def check_raised_errors():
-    """Every variant in the last column of docs/reference/errors.md is found in the source where errors are raised."""
-    named = set(re.findall(r"`((?:RegistryError|StoreError|Failure|Denied|Limit)::\w*)`", text_of("docs/reference/errors.md")))
-    sources = [name for name in tracked() if re.match(r"shared/\w+/src/.*\.rs$", name)]
-    texts = [text_of(name) for name in sources if name != "shared/http/src/error.rs" and not name.endswith("tests.rs")]
-    for name in sorted(named):
-        if not any(re.search(r"\b%s" % name, text) for text in texts):
-            problem("docs/reference/errors.md", "no file of shared/ has %s" % name)
-    if not named:
-        problem("docs/reference/errors.md", "no variant of an error found by tests/tidy/tidy.py")
 
 
 # The files with error texts, and strings in them that are not error texts.
@@ -274,9 +256,8 @@ def main():
     check_directions(meta)
     check_circles()
     check_closures(meta)
+    check_generators()
     check_dependencies_are_explained(meta)
-    check_error_table()
-    check_raised_errors()
     check_error_texts()
     for place, text in citations.check(ROOT, tracked(), text_of):
         problem(place, text)

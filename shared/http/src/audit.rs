@@ -1,6 +1,6 @@
 //! The author of a request's events, and the copy of all events to a second sink (`docs/security/audit.md`).
 
-use crate::dto::audit::EventDto;
+use crate::dto::audit::show_event;
 use crate::gate::Caller;
 use crate::{Route, request_id};
 use http::HeaderMap;
@@ -85,5 +85,5 @@ impl AuditCopy {
 }
 
 fn line(event: &AuditEvent) -> Result<(EventId, String), String> {
-    Ok((event.id, serde_json::to_string(&EventDto::from(event)).map_err(|error| error.to_string())?))
+    Ok((event.id, serde_json::to_string(&show_event(event)).map_err(|error| error.to_string())?))
 }

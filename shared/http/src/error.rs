@@ -7,6 +7,7 @@ mod key_registry;
 pub(crate) mod states;
 
 pub(crate) use failure::Failure;
+pub(crate) use registrar_api::{ErrorBody, ErrorCode};
 
 use crate::answer_limit::not_written;
 use crate::posted::{parse_failure, validation_failure};
@@ -15,102 +16,6 @@ use http::StatusCode;
 use registrar_model::{ContextName, IdRange, Subject};
 use registrar_registry::{Denied, Forbidden, InvalidMode, InvalidSchema, Limit, RegistryError};
 use registrar_store::StoreError;
-use serde::Serialize;
-use strum::VariantArray;
-
-/// The numbers in `error_code`. docs/reference/errors.md says when each is answered, and which variants of errors become it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
-#[allow(missing_docs, reason = "rest-api.md §5 gives each by its number")]
-pub enum ErrorCode {
-    BadRequest = 400,
-    Unauthorized = 401,
-    OtherOrigin = 403,
-    NotFound = 404,
-    MethodNotAllowed = 405,
-    NotAcceptable = 406,
-    BodyTimeout = 408,
-    /// [`ErrorCode::Incompatible`] as older servers had it.
-    LegacyIncompatible = 409,
-    BodyTooLarge = 413,
-    UnsupportedMediaType = 415,
-    MissingBody = 422,
-    TooManyRequests = 429,
-    Internal = 500,
-    Unavailable = 503,
-    Forbidden = 40301,
-    Disabled = 40302,
-    KmsForbidden = 40370,
-    OwnDraft = 40395,
-    SubjectNotFound = 40401,
-    VersionNotFound = 40402,
-    SchemaNotFound = 40403,
-    SubjectSoftDeleted = 40404,
-    SubjectNotSoftDeleted = 40405,
-    VersionSoftDeleted = 40406,
-    VersionNotSoftDeleted = 40407,
-    ConfigNotSet = 40408,
-    ModeNotSet = 40409,
-    AssociationNotFound = 40410,
-    ContentRuleNotFound = 40460,
-    KekOrDekNotFound = 40470,
-    KekOrDekNotSoftDeleted = 40471,
-    KekSoftDeleted = 40472,
-    DraftNotFound = 40495,
-    Incompatible = 40901,
-    AssociationExists = 40903,
-    SubjectAssociated = 40904,
-    SubjectStronglyAssociated = 40905,
-    NoActiveVersion = 40907,
-    AssociationFrozen = 40908,
-    ContentRuleExists = 40960,
-    KekOrDekExists = 40971,
-    TooManyDeks = 40972,
-    PolicyChanged = 40990,
-    TooManyDrafts = 40995,
-    InvalidSchema = 42201,
-    InvalidVersion = 42202,
-    InvalidLevel = 42203,
-    InvalidMode = 42204,
-    Denied = 42205,
-    Referenced = 42206,
-    InvalidSubject = 42208,
-    SchemaTooLarge = 42209,
-    InvalidRuleSet = 42210,
-    ContextNotEmpty = 42211,
-    InvalidAssociation = 42212,
-    InvalidContentRule = 42260,
-    ContentRuleBroken = 42261,
-    InvalidKekOrDek = 42271,
-    KekReferenced = 42272,
-    InvalidState = 42280,
-    Store = 50001,
-    Timeout = 50002,
-    KmsFailed = 50070,
-}
-
-impl ErrorCode {
-    /// All of them, by number.
-    pub const ALL: &'static [Self] = Self::VARIANTS;
-
-    /// The number.
-    pub fn number(self) -> u16 {
-        self as u16
-    }
-
-    /// The HTTP status: the first three digits.
-    pub fn status(self) -> StatusCode {
-        let number = self.number();
-        let digits = if number > 999 { number / 100 } else { number };
-        StatusCode::from_u16(digits).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
-    }
-}
-
-/// The body of every error.
-#[derive(Debug, Serialize)]
-pub(crate) struct ErrorBody {
-    pub(crate) error_code: u16,
-    pub(crate) message: String,
-}
 
 /// An error answer: code and message for the client, and a detail for the log only.
 #[derive(Debug)]

@@ -14,7 +14,8 @@ fn run() -> Result<()> {
     let suite = Suite::load(None)?;
     let list = read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/internals/spec/endpoints.tsv"))?;
     let endpoints = ours()?;
-    let (table, problems) = report(&endpoints, &list, &registrar_http::document()?, suite.cases());
+    let (table, problems) =
+        report(&endpoints, &list, &registrar_http::document(serde_json::Map::new())?, suite.cases());
     print(table.trim_end());
     print(&format!("{} calls, {} problems", endpoints.len(), problems.len()));
     if problems.is_empty() { Ok(()) } else { Err(problems.join("\n")) }

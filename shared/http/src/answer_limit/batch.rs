@@ -5,8 +5,9 @@
 
 use super::{AnswerRoom, cut, text_length};
 use crate::call::json;
-use crate::dto::associations::{AssociatedDto, BatchDto, ResultDto};
+use crate::dto::associations::show_associated;
 use crate::error::Failure;
+use registrar_api as api;
 use registrar_registry::{Associated, AssociationRequest, Registry, RegistryError, check_batch_size};
 use std::mem::discriminant;
 
@@ -34,7 +35,7 @@ pub(crate) async fn change(
         let guarded = AnswerRoom { bytes: bytes / runs, compresses: false, ..room }.guard(registry.clone(), None);
         let result = guarded.change_in_batch(request, dry_run).await;
         if let Ok(answer) = &result {
-            free = bytes.saturating_sub(text_length(&json(&AssociatedDto::from(answer))?.body));
+            free = bytes.saturating_sub(text_length(&json(&show_associated(answer))?.body));
         }
         results.push(result);
     }
@@ -42,12 +43,13 @@ pub(crate) async fn change(
 }
 
 /// Cuts the messages of the errors if the answer is too long with them.
-pub(crate) fn shorten(room: Option<AnswerRoom>, mut batch: BatchDto<'_>) -> BatchDto<'_> {
+pub(crate) fn shorten(
+    room: Option<AnswerRoom>,
+    mut batch: api::AssociationBatchResponse<'_>,
+) -> api::AssociationBatchResponse<'_> {
     if room.is_some_and(|room| room.take(&batch).is_err()) {
-        for result in &mut batch.results {
-            if let ResultDto::Error(error) = result {
-                cut(&mut error.message, MESSAGE_BYTES);
-            }
+        for error in batch.results.iter_mut().filter_map(|result| result.error.as_mut()) {
+            cut(&mut error.message, MESSAGE_BYTES);
         }
     }
     batch

@@ -9,7 +9,7 @@ mod room;
 pub(crate) use room::AnswerRoom;
 
 use crate::HttpOptions;
-use crate::error::{ErrorCode, Refusal};
+use crate::error::{ErrorBody, ErrorCode, Refusal};
 use crate::reply::Reply;
 use bytes::Bytes;
 use http::header::{ACCEPT_ENCODING, CONTENT_ENCODING};
@@ -75,9 +75,8 @@ fn shortened(response: &Response<Bytes>) -> Option<Refusal> {
     if response.status().is_success() {
         return None;
     }
-    let body: serde_json::Value = serde_json::from_slice(response.body()).ok()?;
-    let code = *ErrorCode::ALL.iter().find(|code| body["error_code"] == code.number())?;
-    let mut message = body["message"].as_str()?.to_owned();
+    let body: ErrorBody = serde_json::from_slice(response.body()).ok()?;
+    let (code, mut message) = (body.code()?, body.message);
     cut(&mut message, CUT_MESSAGE_BYTES);
     Some(Refusal { code, message, detail: None })
 }

@@ -2,13 +2,14 @@
 
 use super::{AnswerLimit, base64_length, head_length, text_length};
 use crate::call::{Answered, json};
-use crate::dto::associations::AssociatedDto;
-use crate::dto::config::{ConfigDto, SentTexts};
-use crate::dto::schema::RegisteredDto;
+use crate::dto::associations::show_associated;
+use crate::dto::config::SentTexts;
+use crate::dto::schema::show_registered;
 use crate::reply::Reply;
 use crate::{HttpOptions, encoding, media_type};
 use bytes::Bytes;
 use http::request::Parts;
+use registrar_api as api;
 use registrar_model::Version;
 use registrar_registry::{AnswerCheck, ForeseenAnswer, Limit, Registry, RegistryError};
 use serde::Serialize;
@@ -76,12 +77,12 @@ impl AnswerCheck for RoomCheck {
     fn check(&self, answer: ForeseenAnswer) -> Result<(), RegistryError> {
         let room = self.room;
         match answer {
-            ForeseenAnswer::Registered(registered) => room.take(&RegisteredDto::from(&*registered)),
+            ForeseenAnswer::Registered(registered) => room.take(&show_registered(&*registered)),
             ForeseenAnswer::Versions(all) => room.take(&all.into_iter().map(Version::get).collect::<Vec<_>>()),
-            ForeseenAnswer::Associated(associated) => room.take(&AssociatedDto::from(&associated)),
+            ForeseenAnswer::Associated(associated) => room.take(&show_associated(&associated)),
             ForeseenAnswer::Config(config) => match self.sent.clone() {
-                Some(sent) => room.take(&ConfigDto::Updated(&sent.repeated_in(*config))),
-                None => room.take(&ConfigDto::Current(&config)),
+                Some(sent) => room.take(&api::ConfigUpdateRequest::from(&sent.repeated_in(*config))),
+                None => room.take(&api::Config::from(&*config)),
             },
         }
     }

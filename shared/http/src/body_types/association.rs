@@ -1,11 +1,10 @@
 //! Associations (rest-api.md appendix A).
 
-use super::schema::{SCHEMA, SCHEMA_REQUEST};
-use super::server::ERROR;
-use super::shape::Shape::{Choice, Flag, List, Object, Text, Time};
-use super::shape::{Type, always, names, nullable, sometimes};
+use super::schema::SCHEMA_REQUEST;
+use super::shape::Shape::{Choice, Flag, List, Object, Text};
+use super::shape::{Type, always, names, nullable};
 use crate::dto::associations::OpType;
-use registrar_model::{AssociationType, Lifecycle, TOPIC};
+use registrar_model::Lifecycle;
 use strum::VariantArray;
 
 pub(crate) fn lifecycles() -> Vec<&'static str> {
@@ -14,14 +13,6 @@ pub(crate) fn lifecycles() -> Vec<&'static str> {
 
 pub(crate) fn listed_lifecycles() -> Vec<&'static str> {
     std::iter::once("NONE").chain(lifecycles()).collect()
-}
-
-fn types() -> Vec<&'static str> {
-    names(AssociationType::ALL, AssociationType::name)
-}
-
-fn resource_types() -> Vec<&'static str> {
-    vec![TOPIC]
 }
 
 fn operations() -> Vec<&'static str> {
@@ -33,33 +24,13 @@ const NAMESPACE: &str = "The namespace of the topic, its Kafka cluster: the same
 const ID: &str = "The id of the topic, which never changes.";
 const ID_ASKED: &str = "The id of the topic, which never changes. Only a dry run may leave it out.";
 const TYPE: &str = "`topic`.";
-const SUBJECT: &str = "The subject, with its context unless that is the default one.";
 const SUBJECT_ASKED: &str = "The subject. A STRONG association has `:.<namespace>:<name>-<type>` and may leave it out.";
-const ASSOCIATION_TYPE: &str = "Whether the keys or the values of the topic have schemas of the subject.";
 const TYPE_ASKED: &str = "Whether the keys or the values of the topic have schemas of the subject; `value` if absent.";
-const LIFECYCLE: &str = "STRONG if the subject belongs to the topic and is deleted with it.";
 const LIFECYCLE_ASKED: &str =
     "STRONG if the subject is to belong to the topic. If absent, an association without a schema is WEAK.";
 const FROZEN: &str = "Whether the association is frozen. STRONG associations always are.";
 const SCHEMA_ASKED: &str = "A schema to register under the subject.";
 const NORMALIZE: &str = "Whether that schema is normalized first.";
-
-pub(crate) static ASSOCIATION: Type = Type {
-    name: "Association",
-    meaning: "A topic and a subject.",
-    members: &[
-        always("subject", Text, SUBJECT),
-        always("guid", Text, "The id of the association."),
-        always("resourceName", Text, NAME),
-        always("resourceNamespace", Text, NAMESPACE),
-        always("resourceId", Text, ID),
-        always("resourceType", Choice(resource_types), TYPE),
-        always("associationType", Choice(types), ASSOCIATION_TYPE),
-        always("lifecycle", Choice(lifecycles), LIFECYCLE),
-        always("createTs", Time, "When the association was created, in milliseconds since 1970."),
-        always("updateTs", Time, "When the association was last written, in milliseconds since 1970."),
-    ],
-};
 
 pub(crate) static CREATE_OR_UPDATE_REQUEST: Type = Type {
     name: "AssociationCreateOrUpdateRequest",
@@ -83,33 +54,6 @@ pub(crate) static INFO_REQUEST: Type = Type {
         nullable("frozen", Flag, FROZEN),
         nullable("schema", Object(&SCHEMA_REQUEST), SCHEMA_ASKED),
         nullable("normalize", Flag, NORMALIZE),
-    ],
-};
-
-pub(crate) static ASSOCIATION_RESPONSE: Type = Type {
-    name: "AssociationResponse",
-    meaning: "A topic and some of its associations. What is empty is left out.",
-    members: &[
-        sometimes("resourceName", Text, NAME),
-        sometimes("resourceNamespace", Text, NAMESPACE),
-        sometimes("resourceId", Text, ID),
-        sometimes("resourceType", Text, TYPE),
-        sometimes("associations", List(&Object(&INFO)), "The associations; empty in a dry run."),
-    ],
-};
-
-static INFO: Type = Type {
-    name: "AssociationInfo",
-    meaning: "An association of a topic.",
-    members: &[
-        always("subject", Text, SUBJECT),
-        always("associationType", Choice(types), ASSOCIATION_TYPE),
-        always("lifecycle", Choice(lifecycles), LIFECYCLE),
-        sometimes(
-            "schema",
-            Object(&SCHEMA),
-            "The schema that was registered, or the latest schema if the request asks for it.",
-        ),
     ],
 };
 
@@ -166,20 +110,5 @@ pub(crate) static GET_REQUEST: Type = Type {
         nullable("resourceType", Text, TYPE),
         nullable("associationTypes", List(&Text), "Only associations of these types; all types if empty."),
         nullable("lifecycle", Choice(lifecycles), "Only associations of this lifecycle."),
-    ],
-};
-
-pub(crate) static BATCH_RESPONSE: Type = Type {
-    name: "AssociationBatchResponse",
-    meaning: "The results of the requests of a batch.",
-    members: &[always("results", List(&Object(&RESULT)), "One for each request, in their order.")],
-};
-
-static RESULT: Type = Type {
-    name: "AssociationResult",
-    meaning: "An error or an answer.",
-    members: &[
-        sometimes("error", Object(&ERROR), "Why the request failed."),
-        sometimes("result", Object(&ASSOCIATION_RESPONSE), "The answer."),
     ],
 };

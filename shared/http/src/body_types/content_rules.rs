@@ -1,8 +1,8 @@
-//! Content rules, and the answer of a dry run.
+//! Content rules.
 
-use super::Shape::{Any, Choice, Flag, Integer, List, Object, Text};
+use super::Shape::{Any, Choice, Flag, List, Text};
 use super::Type;
-use super::shape::{always, names, nullable, sometimes};
+use super::shape::{names, nullable};
 use registrar_model::{ContentRuleType, SchemaType, Severity};
 
 const NAME: &str = "Up to 100 letters, digits, `.`, `_` and `-`.";
@@ -37,52 +37,5 @@ pub(crate) static CONTENT_RULE_REQUEST: Type = Type {
         nullable("schema_types", List(&Choice(schema_types)), SCHEMA_TYPES),
         nullable("description", Text, DESCRIPTION),
         nullable("active", Flag, "Whether the rule is applied; true if absent."),
-    ],
-};
-
-pub(crate) static CONTENT_RULE: Type = Type {
-    name: "ContentRule",
-    meaning: "A demand on the schemas that are registered.",
-    members: &[
-        always("name", Text, NAME),
-        always("rule_type", Choice(rule_types), "What the rule looks at."),
-        always("config", Text, "The parameters of the type, as JSON text."),
-        always("level", Choice(severities), LEVEL),
-        always("subjects", List(&Text), SUBJECTS),
-        always("schema_types", List(&Choice(schema_types)), SCHEMA_TYPES),
-        sometimes("description", Text, DESCRIPTION),
-        always("active", Flag, "Whether the rule is applied."),
-    ],
-};
-
-static VIOLATION: Type = Type {
-    name: "Violation",
-    meaning: "A place where a schema breaks a content rule.",
-    members: &[
-        always("rule", Text, "The name of the rule."),
-        always("level", Choice(severities), LEVEL),
-        sometimes("path", Text, "The field or type; absent for the schema as a whole."),
-        always("message", Text, "What is wrong."),
-    ],
-};
-
-pub(crate) static VALIDATION: Type = Type {
-    name: "Validation",
-    meaning: "What a registration would answer now.",
-    members: &[
-        always("is_valid", Flag, "Whether the registration would succeed."),
-        sometimes("error_code", Integer(0), "The code of its refusal."),
-        sometimes("message", Text, "The message of its refusal."),
-        sometimes("is_new", Flag, "Whether it would make a version, and not find one."),
-        sometimes("version", Integer(1), "The version that it would answer."),
-        sometimes("id", Integer(0), "The id of the version that it would find."),
-        sometimes(
-            "is_compatible",
-            Flag,
-            "The verdict of compatibility; absent with `force`, and after other refusals.",
-        ),
-        always("errors", List(&Text), "All reasons that were found: of content rules, then of the other checks."),
-        always("warnings", List(&Text), "The violations of rules of level WARN."),
-        always("violations", List(&Object(&VIOLATION)), "The violations of both levels, in their parts."),
     ],
 };

@@ -1,17 +1,14 @@
-//! The JSON objects in requests and answers, as data: the members of each with their meanings.
+//! The JSON objects in requests, as data: the members of each with their meanings.
 //!
 //! A reader in `dto` sees only the members that the type has here, and the OpenAPI document is made from the same types.
 
 pub(crate) mod access;
 pub(crate) mod association;
 pub(crate) mod content_rules;
-pub(crate) mod drafts;
 pub(crate) mod key_registry;
 pub(crate) mod messages;
 pub(crate) mod schema;
-pub(crate) mod search;
 pub(crate) mod server;
-pub(crate) mod settings;
 mod shape;
 pub(crate) mod states;
 

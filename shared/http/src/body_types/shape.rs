@@ -21,15 +21,16 @@ pub(crate) enum Shape {
     Any,
     /// An object of this type.
     Object(&'static Type),
+    /// An object of the type of `registrar-api` that has this `NAME`.
+    Named(&'static str),
 }
 
-/// An object with a name in the document.
+/// An object that only requests have.
 pub(crate) struct Type {
     /// The name. Messages about a request of the wrong shape have the same name.
     pub(crate) name: &'static str,
     /// What the object is, in a sentence.
     pub(crate) meaning: &'static str,
-    /// In the order in which answers have them.
     pub(crate) members: &'static [Member],
 }
 

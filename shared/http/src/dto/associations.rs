@@ -1,19 +1,19 @@
-//! Associations on the wire (rest-api.md appendix A). The order of the members below is the order on the wire.
+//! Associations on the wire (rest-api.md appendix A).
 
 use super::read::{Members, Mismatch, boolean, constant, list, string};
-use super::schema::SchemaDto;
+use super::schema::show_version;
 use super::schema_request;
 use crate::body_types::association::{
     BATCH_GET_REQUEST, BATCH_REQUEST, CREATE_OR_UPDATE_REQUEST, GET_REQUEST, INFO_REQUEST, OP, OP_REQUEST,
 };
-use crate::error::ErrorBody;
+use registrar_api as api;
 use registrar_formats::json_text::Value;
 use registrar_model::{Lifecycle, TOPIC};
 use registrar_registry::{
     Associated, AssociatedSchema, AssociationFilter, AssociationGet, AssociationInfo, AssociationOp,
     AssociationRequest, ResourceAssociation,
 };
-use serde::Serialize;
+use std::borrow::Cow;
 use strum::VariantArray;
 
 /// A change of one association in a batch.
@@ -116,102 +116,42 @@ fn lifecycle(value: Value<'_>) -> Result<Option<Lifecycle>, Mismatch> {
     constant(value, "LifecyclePolicy", Lifecycle::ALL, Lifecycle::name)
 }
 
-/// An association with its resource. `frozen` is left out, since the lifecycle decides it.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct AssociationDto<'a> {
-    subject: String,
-    guid: String,
-    resource_name: &'a str,
-    resource_namespace: &'a str,
-    resource_id: &'a str,
-    resource_type: &'static str,
-    association_type: &'static str,
-    lifecycle: &'static str,
-    create_ts: u64,
-    update_ts: u64,
-}
-
-impl<'a> From<&'a ResourceAssociation> for AssociationDto<'a> {
-    fn from(ResourceAssociation { resource, association }: &'a ResourceAssociation) -> Self {
-        Self {
-            subject: association.subject.to_string(),
-            guid: association.guid.to_string(),
-            resource_name: &resource.name,
-            resource_namespace: &resource.namespace,
-            resource_id: &resource.id,
-            resource_type: TOPIC,
-            association_type: association.association_type.name(),
-            lifecycle: association.lifecycle.name(),
-            create_ts: association.created,
-            update_ts: association.updated,
-        }
+/// `frozen` is left out, since the lifecycle decides it.
+pub(crate) fn show_association(
+    ResourceAssociation { resource, association }: &ResourceAssociation,
+) -> api::Association<'_> {
+    api::Association {
+        subject: association.subject.to_string().into(),
+        guid: association.guid.to_string().into(),
+        resource_name: Cow::Borrowed(&resource.name),
+        resource_namespace: Cow::Borrowed(&resource.namespace),
+        resource_id: Cow::Borrowed(&resource.id),
+        resource_type: TOPIC.into(),
+        association_type: association.association_type.name().into(),
+        lifecycle: association.lifecycle.name().into(),
+        create_ts: association.created,
+        update_ts: association.updated,
     }
 }
 
-/// A resource and some of its associations.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct AssociatedDto<'a> {
-    #[serde(skip_serializing_if = "Option::is_none")]
-    resource_name: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    resource_namespace: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    resource_id: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    resource_type: Option<&'a str>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    associations: Vec<InfoDto<'a>>,
-}
-
-/// An association inside the answer for its resource.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct InfoDto<'a> {
-    subject: String,
-    association_type: &'static str,
-    lifecycle: &'static str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    schema: Option<SchemaDto<'a>>,
-}
-
-impl<'a> From<&'a Associated> for AssociatedDto<'a> {
-    fn from(answer: &'a Associated) -> Self {
-        let given = |text: &'a Option<String>| text.as_deref().filter(|text| !text.is_empty());
-        Self {
-            resource_name: given(&answer.resource_name),
-            resource_namespace: given(&answer.resource_namespace),
-            resource_id: given(&answer.resource_id),
-            resource_type: given(&answer.resource_type),
-            associations: answer.associations.iter().map(InfoDto::from).collect(),
-        }
+pub(crate) fn show_associated<'a>(answer: &'a Associated) -> api::AssociationResponse<'a> {
+    let given = |text: &'a Option<String>| text.as_deref().filter(|text| !text.is_empty()).map(Cow::Borrowed);
+    api::AssociationResponse {
+        resource_name: given(&answer.resource_name),
+        resource_namespace: given(&answer.resource_namespace),
+        resource_id: given(&answer.resource_id),
+        resource_type: given(&answer.resource_type),
+        associations: answer.associations.iter().map(show_info).collect(),
     }
 }
 
-impl<'a> From<&'a AssociatedSchema> for InfoDto<'a> {
-    fn from(AssociatedSchema { association, schema }: &'a AssociatedSchema) -> Self {
-        Self {
-            subject: association.subject.to_string(),
-            association_type: association.association_type.name(),
-            lifecycle: association.lifecycle.name(),
-            schema: schema.as_ref().map(SchemaDto::from),
-        }
+fn show_info(AssociatedSchema { association, schema }: &AssociatedSchema) -> api::AssociationInfo<'_> {
+    api::AssociationInfo {
+        subject: association.subject.to_string().into(),
+        association_type: association.association_type.name().into(),
+        lifecycle: association.lifecycle.name().into(),
+        schema: schema.as_ref().map(show_version),
     }
-}
-
-/// The answer to a batch.
-#[derive(Serialize)]
-pub(crate) struct BatchDto<'a> {
-    pub(crate) results: Vec<ResultDto<'a>>,
-}
-
-/// The error or the answer of one request of a batch.
-#[derive(Serialize)]
-#[serde(rename_all = "lowercase")]
-pub(crate) enum ResultDto<'a> {
-    Error(ErrorBody),
-    Result(AssociatedDto<'a>),
 }
 
 #[cfg(test)]
@@ -285,7 +225,7 @@ mod tests {
         let resource = Resource { name: "t".into(), namespace: "c".into(), id: "i".into() };
         let found = ResourceAssociation { resource, association: association.clone() };
         assert_eq!(
-            serde_json::to_string(&AssociationDto::from(&found)).unwrap(),
+            serde_json::to_string(&show_association(&found)).unwrap(),
             "{\"subject\":\":.c:t-value\",\"guid\":\"11111111-1111-1111-1111-111111111111\",\"resourceName\":\"t\",\
              \"resourceNamespace\":\"c\",\"resourceId\":\"i\",\"resourceType\":\"topic\",\"associationType\":\"value\",\
              \"lifecycle\":\"STRONG\",\"createTs\":1,\"updateTs\":2}"
@@ -295,10 +235,13 @@ mod tests {
             associations: vec![AssociatedSchema { association, schema: None }],
             ..Associated::default()
         };
-        let error = ErrorBody { error_code: 40410, message: "m".into() };
-        let results = vec![ResultDto::Error(error), ResultDto::Result(AssociatedDto::from(&answer))];
+        let error = api::ErrorBody { error_code: 40410, message: "m".into() };
+        let results = vec![
+            api::AssociationResult { error: Some(error), result: None },
+            api::AssociationResult { error: None, result: Some(show_associated(&answer)) },
+        ];
         assert_eq!(
-            serde_json::to_string(&BatchDto { results }).unwrap(),
+            serde_json::to_string(&api::AssociationBatchResponse { results }).unwrap(),
             "{\"results\":[{\"error\":{\"error_code\":40410,\"message\":\"m\"}},{\"result\":{\"resourceName\":\"t\",\
              \"associations\":[{\"subject\":\":.c:t-value\",\"associationType\":\"value\",\"lifecycle\":\"STRONG\"}]}}]}"
         );

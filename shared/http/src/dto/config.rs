@@ -1,19 +1,16 @@
 //! Configuration on the wire (rest-api.md §3.9, §4.5).
 
-use super::metadata::MetadataDto;
 use super::read::{Members, boolean, string};
-use super::rule_set::RuleSetDto;
 use super::{metadata, rule_set};
-use crate::body_types::settings::CONFIG_UPDATE;
 use crate::error::Failure;
+use registrar_api as api;
 use registrar_formats::json_text::Value;
 use registrar_model::{Config, ConfigUpdate, Level, Policy, Update};
 use registrar_registry::RegistryError;
-use serde::ser::{Serialize, SerializeMap, Serializer};
 
 /// Reads an update. An unknown level is refused; an unknown policy clears the policy, as Confluent's server does.
 pub(crate) fn read(value: Value<'_>) -> Result<ConfigUpdate, Failure> {
-    let members = Members::of(value, &CONFIG_UPDATE)?;
+    let members = Members::like::<api::ConfigUpdateRequest<'_>>(value)?;
     let level = members.update("compatibility", string)?;
     let policy = members.update("compatibilityPolicy", string)?;
     let update = ConfigUpdate {
@@ -75,46 +72,6 @@ impl SentTexts {
     }
 }
 
-/// A configuration in an answer.
-pub(crate) enum ConfigDto<'a> {
-    /// To GET and DELETE: empty members are left out, the level is `compatibilityLevel`.
-    Current(&'a Config),
-    /// To PUT: only absent members are left out, the level is `compatibility`.
-    Updated(&'a Config),
-}
-
-impl Serialize for ConfigDto<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let (config, level, keep_empty) = match self {
-            Self::Current(config) => (config, "compatibilityLevel", false),
-            Self::Updated(config) => (config, "compatibility", true),
-        };
-        let text = |value: &'_ Option<String>| value.clone().filter(|text| keep_empty || !text.is_empty());
-        let mut object = serializer.serialize_map(None)?;
-        entry(&mut object, "alias", text(&config.alias))?;
-        entry(&mut object, "aliasForDeks", text(&config.alias_for_deks))?;
-        entry(&mut object, "normalize", config.normalize)?;
-        entry(&mut object, "validateFields", config.validate_fields)?;
-        entry(&mut object, "validateNewSchemas", config.validate_new_schemas)?;
-        entry(&mut object, "validateRules", config.validate_rules)?;
-        entry(&mut object, level, config.level.map(Level::name))?;
-        entry(&mut object, "compatibilityPolicy", config.policy.map(Policy::name))?;
-        entry(&mut object, "compatibilityGroup", text(&config.compatibility_group))?;
-        entry(&mut object, "defaultMetadata", config.default_metadata.as_ref().map(MetadataDto))?;
-        entry(&mut object, "overrideMetadata", config.override_metadata.as_ref().map(MetadataDto))?;
-        entry(&mut object, "defaultRuleSet", config.default_rule_set.as_ref().map(RuleSetDto::from))?;
-        entry(&mut object, "overrideRuleSet", config.override_rule_set.as_ref().map(RuleSetDto::from))?;
-        object.end()
-    }
-}
-
-fn entry<M: SerializeMap>(object: &mut M, name: &str, value: Option<impl Serialize>) -> Result<(), M::Error> {
-    match value {
-        Some(value) => object.serialize_entry(name, &value),
-        None => Ok(()),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::super::read::{Body, parse};
@@ -173,15 +130,15 @@ mod tests {
             ..Config::default()
         };
         assert_eq!(
-            serde_json::to_string(&ConfigDto::Current(&config)).unwrap(),
+            serde_json::to_string(&api::Config::from(&config)).unwrap(),
             "{\"normalize\":false,\"compatibilityLevel\":\"FULL\",\"compatibilityPolicy\":\"STRICT\",\
              \"compatibilityGroup\":\"g\",\"defaultMetadata\":{},\"overrideRuleSet\":{}}"
         );
         assert_eq!(
-            serde_json::to_string(&ConfigDto::Updated(&config)).unwrap(),
+            serde_json::to_string(&api::ConfigUpdateRequest::from(&config)).unwrap(),
             "{\"alias\":\"\",\"normalize\":false,\"compatibility\":\"FULL\",\"compatibilityPolicy\":\"STRICT\",\
              \"compatibilityGroup\":\"g\",\"defaultMetadata\":{},\"overrideRuleSet\":{}}"
         );
-        assert_eq!(serde_json::to_string(&ConfigDto::Updated(&Config::default())).unwrap(), "{}");
+        assert_eq!(serde_json::to_string(&api::ConfigUpdateRequest::from(&Config::default())).unwrap(), "{}");
     }
 }

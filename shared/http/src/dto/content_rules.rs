@@ -6,7 +6,6 @@ use crate::error::Failure;
 use registrar_formats::json_text::{JsonKind, KeyOrder, Value};
 use registrar_model::{ContentRule, ContentRuleName, ContentRuleType, SchemaType, Severity, SubjectGlob};
 use registrar_registry::{ContentRuleError, PRESETS, Preset, RegistryError};
-use serde::Serialize;
 
 /// Reads a rule. `named` is the name in the path, if there is one.
 pub(crate) fn read(value: Value<'_>, named: Option<&str>) -> Result<ContentRule, Failure> {
@@ -78,33 +77,4 @@ fn unknown(what: &str, text: &str, known: impl Iterator<Item = &'static str>) ->
 
 fn invalid(reason: String) -> Failure {
     RegistryError::from(ContentRuleError::Invalid(reason)).into()
-}
-
-/// A rule in an answer. It can be sent back as it is.
-#[derive(Serialize)]
-pub(crate) struct ContentRuleDto<'a> {
-    name: &'a str,
-    rule_type: &'static str,
-    config: &'a str,
-    level: &'static str,
-    subjects: Vec<&'a str>,
-    schema_types: Vec<&'static str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    description: Option<&'a str>,
-    active: bool,
-}
-
-impl<'a> From<&'a ContentRule> for ContentRuleDto<'a> {
-    fn from(rule: &'a ContentRule) -> Self {
-        Self {
-            name: rule.name.as_str(),
-            rule_type: rule.rule_type.name(),
-            config: &rule.config,
-            level: rule.severity.name(),
-            subjects: rule.subjects.iter().map(|glob| &*glob.0).collect(),
-            schema_types: rule.schema_types.iter().map(|one| one.name()).collect(),
-            description: rule.description.as_deref(),
-            active: rule.is_active,
-        }
-    }
 }

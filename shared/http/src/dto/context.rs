@@ -4,10 +4,11 @@ use super::read::{Members, string};
 use crate::body_types::server::CONTEXT_REQUEST;
 use crate::context_prefix::BadContext;
 use crate::error::Failure;
+use registrar_api as api;
 use registrar_formats::json_text::Value;
 use registrar_model::{ContextName, Update};
 use registrar_registry::ContextDescription;
-use serde::Serialize;
+use std::borrow::Cow;
 
 /// The context to create.
 #[derive(Debug, PartialEq, Eq)]
@@ -29,16 +30,6 @@ pub(crate) fn read(value: Value<'_>) -> Result<ContextRequest, Failure> {
     Ok(ContextRequest { name: context, description: members.update("description", string)? })
 }
 
-/// A context in an answer.
-#[derive(Serialize)]
-pub(crate) struct ContextDto<'a> {
-    name: &'a str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    description: Option<&'a str>,
-}
-
-impl<'a> From<&'a ContextDescription> for ContextDto<'a> {
-    fn from(context: &'a ContextDescription) -> Self {
-        Self { name: context.name.as_str(), description: context.description.as_deref() }
-    }
+pub(crate) fn show_context(context: &ContextDescription) -> api::Context<'_> {
+    api::Context { name: context.name.as_str().into(), description: context.description.as_deref().map(Cow::Borrowed) }
 }

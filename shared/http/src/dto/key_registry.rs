@@ -4,10 +4,11 @@ use super::read::{Members, Mismatch, boolean, constant, integer, map, string};
 use crate::body_types::key_registry::{DEK_REQUEST, KEK_REQUEST, KEK_UPDATE};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use registrar_api as api;
 use registrar_formats::json_text::Value;
 use registrar_model::{DekAlgorithm, KmsProps};
 use registrar_registry::{DekRequest, KekRequest, KekUpdate, ShownDek, ShownKek};
-use serde::{Serialize, Serializer};
+use std::borrow::Cow;
 
 pub(crate) fn read_kek(value: Value<'_>) -> Result<KekRequest, Mismatch> {
     let members = Members::of(value, &KEK_REQUEST)?;
@@ -62,68 +63,32 @@ pub(crate) fn read_dek(value: Value<'_>, rewrap: bool) -> Result<DekBody, Mismat
     })
 }
 
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct KekDto<'a> {
-    name: &'a str,
-    kms_type: &'a str,
-    kms_key_id: &'a str,
-    #[serde(serialize_with = "write_props")]
-    kms_props: &'a KmsProps,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    doc: Option<&'a str>,
-    shared: bool,
-    ts: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    deleted: Option<bool>,
-}
-
-fn write_props<S: Serializer>(props: &KmsProps, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_map(props.iter().map(|(name, value)| (name.as_str(), value)))
-}
-
-impl<'a> From<&'a ShownKek> for KekDto<'a> {
-    fn from(ShownKek { kek, written }: &'a ShownKek) -> Self {
-        Self {
-            name: kek.name.as_str(),
-            kms_type: &kek.kms_type,
-            kms_key_id: &kek.kms_key_id,
-            kms_props: &kek.kms_props,
-            doc: kek.doc.as_deref(),
-            shared: kek.shared,
-            ts: *written,
-            deleted: kek.deleted.then_some(true),
-        }
+pub(crate) fn show_kek(ShownKek { kek, written }: &ShownKek) -> api::Kek<'_> {
+    api::Kek {
+        name: kek.name.as_str().into(),
+        kms_type: Cow::Borrowed(&kek.kms_type),
+        kms_key_id: Cow::Borrowed(&kek.kms_key_id),
+        kms_props: kek
+            .kms_props
+            .iter()
+            .map(|(name, text)| (name.as_str(), text.as_deref().map(Cow::Borrowed)))
+            .collect(),
+        doc: kek.doc.as_deref().map(Cow::Borrowed),
+        shared: kek.shared,
+        ts: *written,
+        deleted: kek.deleted.then_some(true),
     }
 }
 
-/// It has no `Debug`, since it may hold a key in clear.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct DekDto<'a> {
-    kek_name: &'a str,
-    subject: &'a str,
-    version: i32,
-    algorithm: &'static str,
-    encrypted_key_material: &'a str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    key_material: Option<String>,
-    ts: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    deleted: Option<bool>,
-}
-
-impl<'a> From<&'a ShownDek> for DekDto<'a> {
-    fn from(ShownDek { name, dek, material }: &'a ShownDek) -> Self {
-        Self {
-            kek_name: name.kek.as_str(),
-            subject: name.subject.as_str(),
-            version: dek.version,
-            algorithm: name.algorithm.name(),
-            encrypted_key_material: &dek.encrypted_material,
-            key_material: material.as_ref().map(|material| STANDARD.encode(material.reveal())),
-            ts: dek.written,
-            deleted: dek.deleted.then_some(true),
-        }
+pub(crate) fn show_dek(ShownDek { name, dek, material }: &ShownDek) -> api::Dek<'_> {
+    api::Dek {
+        kek_name: name.kek.as_str().into(),
+        subject: name.subject.as_str().into(),
+        version: dek.version,
+        algorithm: name.algorithm.name().into(),
+        encrypted_key_material: Cow::Borrowed(&dek.encrypted_material),
+        key_material: material.as_ref().map(|material| STANDARD.encode(material.reveal()).into()),
+        ts: dek.written,
+        deleted: dek.deleted.then_some(true),
     }
 }

@@ -1,7 +1,7 @@
 //! Bodies of the routes of the codecs.
 
 use crate::Framing;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::Value;
 
 #[derive(Deserialize)]
@@ -14,15 +14,6 @@ pub(crate) struct EncodeRequest {
     pub(crate) message_type: Option<String>,
     #[serde(default)]
     pub(crate) framing: Framing,
-}
-
-#[derive(Serialize)]
-pub(crate) struct EncodedDto {
-    pub(crate) id: u32,
-    pub(crate) guid: String,
-    pub(crate) message: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) header: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -38,17 +29,6 @@ pub(crate) struct DecodeRequest {
     pub(crate) message_type: Option<String>,
 }
 
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct DecodedDto {
-    pub(crate) id: u32,
-    pub(crate) guid: String,
-    pub(crate) schema_type: &'static str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) message_type: Option<String>,
-    pub(crate) value: Value,
-}
-
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct InferRequest {
@@ -56,11 +36,4 @@ pub(crate) struct InferRequest {
     pub(crate) name: Option<String>,
     pub(crate) samples: Option<Vec<Value>>,
     pub(crate) table: Option<String>,
-}
-
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct InferredDto {
-    pub(crate) schema_type: &'static str,
-    pub(crate) schema: String,
 }

@@ -1,7 +1,7 @@
-//! Readers of request bodies (rest-api.md §1.4) and writers of answers, whose members have an order (§3).
+//! Readers of request bodies (rest-api.md §1.4) and the answers of `registrar-api` for the results of the registry.
 //!
 //! Requests are read by hand from a lossless tree, because the rules are a Java mapper's: scalars turn into one
-//! another, the text of a number counts, absent and null differ. Answers are written by serde from borrowed values.
+//! another, the text of a number counts, absent and null differ.
 
 pub(crate) mod access;
 pub(crate) mod associations;
@@ -24,4 +24,3 @@ pub(crate) mod states;
 pub(crate) mod stats;
 pub(crate) mod tags;
 pub(crate) mod validation;
-pub(crate) mod write;

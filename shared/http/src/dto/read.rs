@@ -2,8 +2,10 @@
 
 use crate::body_types::Type;
 use crate::error::Failure;
+use registrar_api::{Declared, declared};
 use registrar_formats::json_text::{Json, JsonKind, JsonSyntax, Value};
 use registrar_model::{JavaString, Update};
+use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Why a body of well-formed JSON has the wrong shape: the message for the client.
@@ -39,28 +41,60 @@ pub(crate) fn parse(bytes: &[u8]) -> Read<Body> {
     Ok(if json.root().kind() == JsonKind::Null { Body::Missing } else { Body::Present(json) })
 }
 
+/// Where the members of an object are declared.
+#[derive(Clone, Copy)]
+enum Declaration {
+    Request(&'static Type),
+    Answer(Declared),
+}
+
+impl Declaration {
+    fn name(self) -> &'static str {
+        match self {
+            Self::Request(of_type) => of_type.name,
+            Self::Answer(declared) => declared.name,
+        }
+    }
+
+    fn has(self, name: &str) -> bool {
+        match self {
+            Self::Request(of_type) => of_type.members.iter().any(|member| member.name == name),
+            Self::Answer(declared) => declared.members.contains(&name),
+        }
+    }
+}
+
 /// The members of an object that its type declares. Others are ignored.
 #[derive(Clone, Copy)]
 pub(crate) struct Members<'a> {
     object: Value<'a>,
-    of_type: &'static Type,
+    declaration: Declaration,
 }
 
 impl<'a> Members<'a> {
     /// The name of the type stands in the message about another kind of value.
     pub(crate) fn of(value: Value<'a>, of_type: &'static Type) -> Read<Self> {
-        if value.kind() == JsonKind::Object {
-            Ok(Self { object: value, of_type })
+        Self::new(value, Declaration::Request(of_type))
+    }
+
+    /// As [`Members::of`], for an object that answers have as well.
+    pub(crate) fn like<T: DeserializeOwned>(value: Value<'a>) -> Read<Self> {
+        Self::new(value, Declaration::Answer(declared::<T>()))
+    }
+
+    fn new(object: Value<'a>, declaration: Declaration) -> Read<Self> {
+        if object.kind() == JsonKind::Object {
+            Ok(Self { object, declaration })
         } else {
-            Err(mismatch(of_type.name, value))
+            Err(mismatch(declaration.name(), object))
         }
     }
 
     /// A member as it was sent. What the type does not declare is never there, so that no member works that is not
     /// documented.
     fn sent(self, name: &str) -> Option<Value<'a>> {
-        let is_declared = self.of_type.members.iter().any(|member| member.name == name);
-        debug_assert!(is_declared, "{} declares no member {name}", self.of_type.name);
+        let is_declared = self.declaration.has(name);
+        debug_assert!(is_declared, "{} declares no member {name}", self.declaration.name());
         self.object.get(name).filter(|_| is_declared)
     }
 

@@ -1,241 +1,104 @@
-//! Schemas in answers (rest-api.md §3.2, §3.3, §3.8). The order of the members below is the order on the wire.
+//! Schemas in answers (rest-api.md §3.2, §3.3, §3.8).
 
-use super::associations::AssociationDto;
-use super::metadata::MetadataDto;
-use super::rule_set::RuleSetDto;
+use super::associations::show_association;
+use registrar_api as api;
 use registrar_formats::TaggedEntity;
-use registrar_model::{Reference, SchemaContent, Subject, Version};
-use registrar_registry::{ListedSchema, Registered, SchemaById, VersionedSchema};
-use serde::Serialize;
+use registrar_model::{ContextName, SchemaContent, SchemaId, Subject, Version};
+use registrar_registry::{ListedSchema, Registered, SchemaById, Verdict, VersionedSchema};
+use std::borrow::Cow;
 
-#[derive(Serialize)]
-pub(super) struct ReferenceDto<'a> {
-    #[serde(skip_serializing_if = "str::is_empty")]
-    name: &'a str,
-    #[serde(skip_serializing_if = "str::is_empty")]
-    subject: &'a str,
-    version: i32,
+/// A version of a subject (§3.2). Its author is left out, since only one route has it, and only on request.
+pub(crate) fn show_version(schema: &VersionedSchema) -> api::Schema<'_> {
+    let content = &schema.content;
+    api::Schema {
+        subject: schema.subject.to_string().into(),
+        version: schema.version.get(),
+        id: schema.id.get(),
+        guid: Some(schema.guid.to_string().into()),
+        schema_type: content.schema_type.name().into(),
+        references: references(content),
+        metadata: content.metadata.as_ref().map(Into::into),
+        schema: Cow::Borrowed(&content.text),
+        schema_tags: schema.tagged.iter().map(tags).collect(),
+        ts: schema.ts,
+        deleted: schema.deleted,
+        state: schema.state.since().map(|_| schema.state.undated().name().into()),
+        rule_set: content.rule_set.as_ref().map(Into::into),
+        created_by: None,
+    }
 }
 
-/// A tagged entity (§3.7).
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct SchemaTagsDto<'a> {
-    schema_entity: SchemaEntityDto<'a>,
-    tags: &'a [String],
-}
-
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct SchemaEntityDto<'a> {
-    entity_path: &'a str,
-    entity_type: &'static str,
-}
-
-/// A version of a subject (§3.2).
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct SchemaDto<'a> {
-    #[serde(skip_serializing_if = "String::is_empty")]
-    subject: String,
-    version: u32,
-    id: u32,
-    guid: String,
-    schema_type: &'static str,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    references: Vec<ReferenceDto<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    metadata: Option<MetadataDto<'a>>,
-    #[serde(skip_serializing_if = "str::is_empty", serialize_with = "super::write::schema_text")]
-    schema: &'a str,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    schema_tags: Vec<SchemaTagsDto<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ts: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    deleted: Option<bool>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    state: Option<&'static str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    rule_set: Option<RuleSetDto<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) created_by: Option<&'a str>,
-}
-
-/// A schema in the list of all schemas (§3.2). The members that only this list has stand before the rule set.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct ListedSchemaDto<'a> {
-    #[serde(flatten)]
-    schema: SchemaDto<'a>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    aliases: Vec<String>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    associations: Vec<AssociationDto<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    rule_set: Option<RuleSetDto<'a>>,
+/// A version in the list of all schemas (§3.2).
+pub(crate) fn show_listed(listed: &ListedSchema) -> api::ExtendedSchema<'_> {
+    api::ExtendedSchema {
+        aliases: listed.aliases.iter().map(Subject::to_string).collect(),
+        associations: listed.associations.iter().map(show_association).collect(),
+        ..show_version(&listed.schema).into()
+    }
 }
 
 /// A schema by id or guid (§3.3).
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct SchemaStringDto<'a> {
-    #[serde(skip_serializing_if = "Option::is_none")]
-    subject: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    version: Option<u32>,
-    guid: String,
-    schema_type: &'static str,
-    #[serde(skip_serializing_if = "str::is_empty", serialize_with = "super::write::schema_text")]
-    schema: &'a str,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    references: Vec<ReferenceDto<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    metadata: Option<MetadataDto<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    rule_set: Option<RuleSetDto<'a>>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    schema_tags: Vec<SchemaTagsDto<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    max_id: Option<u32>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ts: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    deleted: Option<bool>,
+pub(crate) fn show_by_id(schema: &SchemaById) -> api::SchemaString<'_> {
+    let content = &schema.content;
+    api::SchemaString {
+        subject: schema.subject.as_ref().map(Subject::to_string).filter(|subject| !subject.is_empty()).map(Cow::Owned),
+        version: schema.version.map(Version::get),
+        guid: Some(schema.guid.to_string().into()),
+        schema_type: content.schema_type.name().into(),
+        schema: Cow::Borrowed(&content.text),
+        references: references(content),
+        metadata: content.metadata.as_ref().map(Into::into),
+        rule_set: content.rule_set.as_ref().map(Into::into),
+        schema_tags: schema.tagged.iter().map(tags).collect(),
+        max_id: schema.max_id.map(SchemaId::get),
+        ts: schema.ts,
+        deleted: schema.deleted,
+    }
 }
 
 /// The answer to a registration (§3.8).
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct RegisteredDto<'a> {
-    id: u32,
-    version: u32,
-    guid: String,
-    schema_type: &'static str,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    references: Vec<ReferenceDto<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    metadata: Option<MetadataDto<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    rule_set: Option<RuleSetDto<'a>>,
-    #[serde(skip_serializing_if = "str::is_empty", serialize_with = "super::write::schema_text")]
-    schema: &'a str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ts: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    deleted: Option<bool>,
-    #[serde(skip_serializing_if = "<[String]>::is_empty")]
-    warnings: &'a [String],
-}
-
-/// A subject and one of its versions (§3.10).
-#[derive(Serialize)]
-pub(crate) struct SubjectVersionDto {
-    subject: String,
-    version: u32,
-}
-
-impl<'a> From<&'a Reference> for ReferenceDto<'a> {
-    fn from(reference: &'a Reference) -> Self {
-        Self { name: &reference.name, subject: &reference.subject, version: reference.version }
+pub(crate) fn show_registered(registered: &Registered) -> api::RegisterSchemaResponse<'_> {
+    let content = &registered.content;
+    api::RegisterSchemaResponse {
+        id: registered.id.get(),
+        version: Some(registered.version.get()),
+        guid: Some(registered.guid.to_string().into()),
+        schema_type: content.schema_type.name().into(),
+        references: references(content),
+        metadata: content.metadata.as_ref().map(Into::into),
+        rule_set: content.rule_set.as_ref().map(Into::into),
+        schema: Cow::Borrowed(&content.text),
+        ts: registered.ts,
+        deleted: registered.deleted,
+        warnings: Cow::Borrowed(&registered.warnings),
     }
 }
 
-impl<'a> From<&'a TaggedEntity> for SchemaTagsDto<'a> {
-    fn from(entity: &'a TaggedEntity) -> Self {
-        let schema_entity = SchemaEntityDto { entity_path: &entity.path, entity_type: entity.kind.name() };
-        Self { schema_entity, tags: &entity.tags }
+pub(crate) fn show_subject_version((subject, version): &(Subject, Version)) -> api::SubjectVersion<'_> {
+    api::SubjectVersion { subject: subject.to_string().into(), version: version.get() }
+}
+
+pub(crate) fn show_context_id((context, id): &(ContextName, SchemaId)) -> api::ContextId<'_> {
+    api::ContextId { context: context.as_str().into(), id: id.get() }
+}
+
+/// Only a verbose answer has messages, be it an empty list. Advice comes last, so that the messages before it stay where
+/// clients know them.
+pub(crate) fn show_verdict(verdict: &Verdict, verbose: bool) -> api::CompatibilityCheckResponse<'_> {
+    let messages = verdict.messages.iter().chain(&verdict.advice).map(Cow::from);
+    api::CompatibilityCheckResponse {
+        is_compatible: verdict.is_compatible,
+        messages: verbose.then(|| messages.collect()),
     }
 }
 
-fn references(content: &SchemaContent) -> Vec<ReferenceDto<'_>> {
-    content.references.iter().map(ReferenceDto::from).collect()
+fn references(content: &SchemaContent) -> Vec<api::SchemaReference<'_>> {
+    content.references.iter().map(Into::into).collect()
 }
 
-fn metadata(content: &SchemaContent) -> Option<MetadataDto<'_>> {
-    content.metadata.as_ref().map(MetadataDto)
-}
-
-fn rule_set(content: &SchemaContent) -> Option<RuleSetDto<'_>> {
-    content.rule_set.as_ref().map(RuleSetDto::from)
-}
-
-impl<'a> From<&'a VersionedSchema> for SchemaDto<'a> {
-    fn from(schema: &'a VersionedSchema) -> Self {
-        let content = &schema.content;
-        Self {
-            subject: schema.subject.to_string(),
-            version: schema.version.get(),
-            id: schema.id.get(),
-            guid: schema.guid.to_string(),
-            schema_type: content.schema_type.name(),
-            references: references(content),
-            metadata: metadata(content),
-            schema: &content.text,
-            schema_tags: schema.tagged.iter().map(SchemaTagsDto::from).collect(),
-            ts: schema.ts,
-            deleted: schema.deleted,
-            state: schema.state.since().map(|_| schema.state.undated().name()),
-            rule_set: rule_set(content),
-            created_by: None,
-        }
-    }
-}
-
-impl<'a> From<&'a ListedSchema> for ListedSchemaDto<'a> {
-    fn from(listed: &'a ListedSchema) -> Self {
-        Self {
-            schema: SchemaDto { rule_set: None, ..SchemaDto::from(&listed.schema) },
-            aliases: listed.aliases.iter().map(Subject::to_string).collect(),
-            associations: listed.associations.iter().map(AssociationDto::from).collect(),
-            rule_set: rule_set(&listed.schema.content),
-        }
-    }
-}
-
-impl<'a> From<&'a SchemaById> for SchemaStringDto<'a> {
-    fn from(schema: &'a SchemaById) -> Self {
-        let content = &schema.content;
-        Self {
-            subject: schema.subject.as_ref().map(Subject::to_string).filter(|subject| !subject.is_empty()),
-            version: schema.version.map(Version::get),
-            guid: schema.guid.to_string(),
-            schema_type: content.schema_type.name(),
-            schema: &content.text,
-            references: references(content),
-            metadata: metadata(content),
-            rule_set: rule_set(content),
-            schema_tags: schema.tagged.iter().map(SchemaTagsDto::from).collect(),
-            max_id: schema.max_id.map(registrar_model::SchemaId::get),
-            ts: schema.ts,
-            deleted: schema.deleted,
-        }
-    }
-}
-
-impl<'a> From<&'a Registered> for RegisteredDto<'a> {
-    fn from(registered: &'a Registered) -> Self {
-        let content = &registered.content;
-        Self {
-            id: registered.id.get(),
-            version: registered.version.get(),
-            guid: registered.guid.to_string(),
-            schema_type: content.schema_type.name(),
-            references: references(content),
-            metadata: metadata(content),
-            rule_set: rule_set(content),
-            schema: &content.text,
-            ts: registered.ts,
-            deleted: registered.deleted,
-            warnings: &registered.warnings,
-        }
-    }
-}
-
-impl From<&(Subject, Version)> for SubjectVersionDto {
-    fn from((subject, version): &(Subject, Version)) -> Self {
-        Self { subject: subject.to_string(), version: version.get() }
-    }
+fn tags(entity: &TaggedEntity) -> api::SchemaTags<'_> {
+    let (entity_path, entity_type) = (Cow::from(&entity.path), entity.kind.name().into());
+    api::SchemaTags { schema_entity: api::SchemaEntity { entity_path, entity_type }, tags: Cow::Borrowed(&entity.tags) }
 }
 
 #[cfg(test)]

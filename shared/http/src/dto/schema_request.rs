@@ -2,7 +2,8 @@
 
 use super::read::{Body, Members, Mismatch, boolean, integer, list, parse, string};
 use super::{metadata, rule_set, tags};
-use crate::body_types::schema::{REFERENCE, SCHEMA_REQUEST};
+use crate::body_types::schema::SCHEMA_REQUEST;
+use registrar_api as api;
 use registrar_formats::json_text::{JsonKind, Value};
 use registrar_model::{Reference, SchemaContent, SchemaId, SchemaType};
 use registrar_registry::{ReferenceRequest, SchemaRequest, TagChanges};
@@ -56,7 +57,7 @@ fn reference(value: Value<'_>) -> Result<Option<ReferenceRequest>, Mismatch> {
     if value.kind() == JsonKind::Null {
         return Ok(Some(ReferenceRequest::default()));
     }
-    let members = Members::of(value, &REFERENCE)?;
+    let members = Members::like::<api::SchemaReference<'_>>(value)?;
     Ok(Some(ReferenceRequest {
         name: members.get("name", string)?,
         subject: members.get("subject", string)?,

@@ -2,7 +2,8 @@
 
 use super::read::{Members, Mismatch, constant, integer, list, set, string};
 use super::{metadata, rule_set};
-use crate::body_types::schema::{SCHEMA_ENTITY, SCHEMA_TAGS, TAG_REQUEST};
+use crate::body_types::schema::TAG_REQUEST;
+use registrar_api as api;
 use registrar_formats::json_text::{JsonKind, Value};
 use registrar_formats::{EntityKind, TaggedEntity};
 use registrar_registry::{TagChanges, TagRequest};
@@ -16,7 +17,7 @@ fn entity(value: Value<'_>) -> Result<Option<TaggedEntity>, Mismatch> {
     if value.kind() == JsonKind::Null {
         return Ok(None);
     }
-    let members = Members::of(value, &SCHEMA_TAGS)?;
+    let members = Members::like::<api::SchemaTags<'_>>(value)?;
     let tags = members.get("tags", set)?.unwrap_or_default();
     let (path, kind) = members.get("schemaEntity", entity_place)?.ok_or_else(|| missing("schemaEntity"))?;
     Ok(Some(TaggedEntity { path, kind, tags: tags.into_iter().map(|tag| tag.0).collect() }))
@@ -26,7 +27,7 @@ fn entity(value: Value<'_>) -> Result<Option<TaggedEntity>, Mismatch> {
 pub(crate) const ENTITY_KINDS: [EntityKind; 2] = [EntityKind::Record, EntityKind::Field];
 
 fn entity_place(value: Value<'_>) -> Result<Option<(String, EntityKind)>, Mismatch> {
-    let members = Members::of(value, &SCHEMA_ENTITY)?;
+    let members = Members::like::<api::SchemaEntity<'_>>(value)?;
     let path = members.get("entityPath", string)?.ok_or_else(|| missing("entityPath"))?;
     let kind = members.get("entityType", |value| constant(value, "EntityType", &ENTITY_KINDS, EntityKind::name))?;
     Ok(Some((path, kind.ok_or_else(|| missing("entityType"))?)))

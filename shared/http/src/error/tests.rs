@@ -4,7 +4,6 @@ use super::*;
 use crate::VARIABLES;
 use registrar_model::{Rule, RuleSet, SchemaContent, SchemaId, SchemaType, Version, VersionSpec};
 use registrar_registry::Posted;
-use std::fmt;
 
 fn rule_set_error() -> registrar_model::RuleSetError {
     let nameless = RuleSet { domain_rules: vec![Rule::default()], ..RuleSet::default() };
@@ -30,40 +29,14 @@ fn in_context() -> Subject {
     Subject::parse(":.c:s")
 }
 
-/// The variant as source code names it.
-fn variant(failure: &Failure) -> String {
-    let name = |error: &dyn fmt::Debug| {
-        format!("{error:?}").chars().take_while(char::is_ascii_alphanumeric).collect::<String>()
-    };
-    match failure {
-        Failure::Registry(RegistryError::Store(error)) => format!("StoreError::{}", name(error)),
-        Failure::Registry(RegistryError::Denied(_)) => "Denied::".to_owned(),
-        Failure::Registry(RegistryError::OverLimit(_)) => "Limit::".to_owned(),
-        Failure::Registry(error) => format!("RegistryError::{}", name(error)),
-        other => format!("Failure::{}", name(other)),
-    }
-}
-
-/// The last column of docs/reference/errors.md.
-fn raised_as(code: u16) -> &'static str {
-    let rows = include_str!("../../../../docs/reference/errors.md").lines();
-    let row = rows.into_iter().find(|row| row.starts_with(&format!("| {code} |"))).unwrap();
-    row.trim_end_matches('|').rsplit('|').next().unwrap()
-}
-
 #[track_caller]
 fn check(failure: impl Into<Failure>, status: u16, code: u16, message: &str) {
     let failure = failure.into();
-    let variant = variant(&failure);
     let refusal = refusal(failure, None, false);
     let detail = refusal.detail.clone();
     let (actual_status, body) = refusal.into_parts();
     assert_eq!((actual_status.as_u16(), body.error_code, body.message.as_str()), (status, code, message));
     assert_eq!(detail.is_some(), status >= 500, "the log gets what the client does not");
-    assert!(
-        raised_as(code).contains(&format!("`{variant}`")),
-        "docs/reference/errors.md does not name {variant} for {code}"
-    );
     if let Some((_, setting)) = message.rsplit_once("(REGISTRAR_") {
         let name = format!("REGISTRAR_{}", setting.trim_end_matches(')'));
         assert!(VARIABLES.iter().any(|variable| variable.name == name), "no setting is called {name}");
@@ -374,20 +347,9 @@ fn store_failures_keep_their_detail_from_the_client() {
         ),
     ] {
         let failure = RegistryError::Store(error).into();
-        let variant = variant(&failure);
         let refusal = refusal(failure, Some(route), false);
-        assert!(raised_as(code).contains(&format!("`{variant}`")), "docs/reference/errors.md: {variant} for {code}");
         assert!(refusal.detail.as_ref().is_some_and(|detail| detail.contains("table t")), "{refusal:?}");
         let (actual, body) = refusal.into_parts();
         assert_eq!((actual.as_u16(), body.error_code, body.message.as_str()), (status, code, message));
-    }
-}
-
-#[test]
-fn codes_are_in_order_and_give_their_status() {
-    let numbers: Vec<u16> = ErrorCode::ALL.iter().map(|code| code.number()).collect();
-    assert!(numbers.is_sorted_by(|a, b| a < b), "{numbers:?}");
-    for code in ErrorCode::ALL {
-        assert!(code.number().to_string().starts_with(&code.status().as_u16().to_string()), "{code:?}");
     }
 }

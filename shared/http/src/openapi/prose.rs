@@ -29,16 +29,5 @@ pub(super) const WARNING: &str =
     "Code 299, and whether the version is deprecated or disabled. Absent if it is enabled.";
 pub(super) const ALLOW: &str = "The methods of the path.";
 
-const ERRORS: &str = include_str!("../../../../docs/reference/errors.md");
-
-/// When an error is answered, as docs/reference/errors.md says it. Empty for a number that is not in its table.
-pub(super) fn meaning(code: u16) -> &'static str {
-    let of = |line: &'static str| {
-        let mut cells = line.strip_prefix('|')?.split('|').map(str::trim);
-        (cells.next()?.parse() == Ok(code)).then(|| cells.nth(1)).flatten()
-    };
-    ERRORS.lines().find_map(of).unwrap_or_default()
-}
-
 pub(super) const LINK: &str =
     "The address of the next page, relative to that of the request, with `rel=\"next\"`. Absent on the last page.";

@@ -2,7 +2,6 @@
 
 use super::prose;
 use super::schemas::{Schemas, schema};
-use crate::body_types::server::ERROR;
 use crate::routes::parameters::CURSOR;
 use crate::routes::path_parameters::{PATH_PARAMETERS, PathParameter};
 use crate::routes::route::{Content, Parameter, Success};
@@ -12,10 +11,12 @@ use http::Method;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The document. The error names a route with an example that is no JSON, or with an unknown name in its path.
-pub fn document() -> Result<Value, String> {
-    let mut parts = Parts::default();
-    parts.schemas.add(&ERROR);
+/// The document, with `answers` as the schemas of the types of `registrar-api`. They are an argument, so that no program
+/// compiles their derivation.
+///
+/// The error names a route with an example that is no JSON, or with an unknown name in its path.
+pub fn document(answers: Map<String, Value>) -> Result<Value, String> {
+    let mut parts = Parts { schemas: Schemas(answers), responses: Map::new() };
     let mut paths: BTreeMap<&str, Map<String, Value>> = BTreeMap::new();
     for route in ROUTES {
         let method = route.method.as_str().to_ascii_lowercase();
@@ -69,7 +70,6 @@ fn tags() -> Value {
 }
 
 /// The parts of the document that operations share.
-#[derive(Default)]
 struct Parts {
     schemas: Schemas,
     responses: Map<String, Value>,
@@ -143,10 +143,11 @@ impl Parts {
     }
 
     /// A reference to the answer with these codes. The document has each set of codes once.
-    fn refusal(&mut self, status: u16, codes: &BTreeSet<u16>) -> Value {
+    fn refusal(&mut self, status: u16, codes: &BTreeSet<ErrorCode>) -> Value {
+        let lines: Vec<String> = codes.iter().map(|code| format!("{}: {}.", code.number(), code.meaning())).collect();
+        let codes: Vec<u16> = codes.iter().map(|code| code.number()).collect();
         let numbers: Vec<String> = codes.iter().map(u16::to_string).collect();
         let name = format!("Error{}", numbers.join("_"));
-        let lines: Vec<String> = codes.iter().map(|code| format!("{code}: {}.", prose::meaning(*code))).collect();
         let mut headers = json!({ "X-Request-ID": header("RequestId") });
         if status == ErrorCode::MethodNotAllowed.number() {
             headers["Allow"] = header("Allow");
@@ -165,7 +166,7 @@ impl Parts {
 }
 
 /// The errors of a route by status: its own, and those that follow from its access and parameters.
-fn errors(route: &Route) -> BTreeMap<u16, BTreeSet<u16>> {
+fn errors(route: &Route) -> BTreeMap<u16, BTreeSet<ErrorCode>> {
     use ErrorCode as Code;
     let mut codes =
         vec![Code::BadRequest, Code::NotAcceptable, Code::BodyTimeout, Code::BodyTooLarge, Code::TooManyRequests];
@@ -184,9 +185,9 @@ fn errors(route: &Route) -> BTreeMap<u16, BTreeSet<u16>> {
     codes.extend(route.uses_table.then_some(Code::Store));
     codes.extend(route.timeout.map(|_| Code::Timeout));
     codes.extend(takes_numbers(route).then_some(Code::NotFound));
-    let mut by_status: BTreeMap<u16, BTreeSet<u16>> = BTreeMap::new();
+    let mut by_status: BTreeMap<u16, BTreeSet<ErrorCode>> = BTreeMap::new();
     for code in codes {
-        by_status.entry(code.status().as_u16()).or_default().insert(code.number());
+        by_status.entry(code.status().as_u16()).or_default().insert(code);
     }
     by_status
 }

@@ -4,8 +4,7 @@ use crate::body_types::{Member, Presence, Shape, Type};
 use serde_json::{Map, Value, json};
 
 /// The named types that the document needs.
-#[derive(Default)]
-pub(super) struct Schemas(Map<String, Value>);
+pub(super) struct Schemas(pub(super) Map<String, Value>);
 
 impl Schemas {
     /// The schema of a shape. Its types are added.
@@ -15,7 +14,7 @@ impl Schemas {
     }
 
     /// Adds a type, and the types of its members.
-    pub(super) fn add(&mut self, of: &Type) {
+    fn add(&mut self, of: &Type) {
         if self.0.contains_key(of.name) {
             return;
         }
@@ -57,7 +56,9 @@ pub(super) fn schema(shape: &Shape) -> Value {
         Shape::List(item) => json!({ "type": "array", "items": schema(item) }),
         Shape::Map(value) => json!({ "type": "object", "additionalProperties": schema(value) }),
         Shape::Any => json!({}),
-        Shape::Object(of) => json!({ "$ref": format!("#/components/schemas/{}", of.name) }),
+        Shape::Object(Type { name, .. }) | Shape::Named(name) => {
+            json!({ "$ref": format!("#/components/schemas/{name}") })
+        }
     }
 }
 
@@ -76,19 +77,8 @@ fn object(of: &Type) -> Value {
 fn property(member: &Member) -> Value {
     let mut property = schema(&member.shape);
     if member.presence == Presence::Nullable {
-        property = or_null(property);
+        registrar_api::or_null(&mut property);
     }
     property["description"] = member.meaning.into();
     property
-}
-
-fn or_null(mut schema: Value) -> Value {
-    if let Some(Value::String(name)) = schema.get("type") {
-        schema["type"] = json!([name, "null"]);
-        if let Some(Value::Array(choices)) = schema.get_mut("enum") {
-            choices.push(Value::Null);
-        }
-        return schema;
-    }
-    json!({ "anyOf": [schema, { "type": "null" }] })
 }

@@ -13,16 +13,13 @@ use crate::ErrorCode::{
     Referenced, SchemaTooLarge, SubjectAssociated, SubjectStronglyAssociated,
 };
 use crate::answer_limit::batch;
-use crate::body_types::Shape::{List, Object};
-use crate::body_types::association::{
-    ASSOCIATION, ASSOCIATION_RESPONSE, BATCH_GET_REQUEST, BATCH_REQUEST, BATCH_RESPONSE, CREATE_OR_UPDATE_REQUEST,
-};
+use crate::body_types::Shape::{List, Named};
+use crate::body_types::association::{BATCH_GET_REQUEST, BATCH_REQUEST, CREATE_OR_UPDATE_REQUEST};
 use crate::call::{Answer, Answered, Call, json};
-use crate::dto::associations::{
-    AssociatedDto, AssociationDto, BatchDto, ResultDto, read_batch, read_gets, read_request,
-};
+use crate::dto::associations::{read_batch, read_gets, read_request, show_associated, show_association};
 use crate::error::{ErrorBody, Failure, Refusal, refusal};
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::{ANY_NAME, Lifecycle};
 use registrar_registry::{Associated, AssociationFilter, AssociationOp, RegistryError, ResourceAssociation};
 
@@ -39,7 +36,7 @@ pub(super) static FIND: Route = Route::get(
         group: GROUP,
         summary: "List associations by name",
         activity: "listing associations",
-        success: Success::json("The associations.", List(&Object(&ASSOCIATION))),
+        success: Success::json("The associations.", List(&Named(api::Association::NAME))),
     },
 )
 .details("An absent name and `-` match every name. An addition to Confluent's calls.")
@@ -62,7 +59,7 @@ pub(super) static OF_NAME: Route = Route::get(
         group: GROUP,
         summary: "List the associations of topics, by name",
         activity: "listing associations",
-        success: Success::json("The associations.", List(&Object(&ASSOCIATION))),
+        success: Success::json("The associations.", List(&Named(api::Association::NAME))),
     },
 )
 .details(SORTED)
@@ -88,7 +85,7 @@ pub(super) static OF_RESOURCE: Route = Route::get(
         group: GROUP,
         summary: "List the associations of a topic, by its id",
         activity: "listing associations",
-        success: Success::json("The associations.", List(&Object(&ASSOCIATION))),
+        success: Success::json("The associations.", List(&Named(api::Association::NAME))),
     },
 )
 .details(SORTED)
@@ -110,7 +107,7 @@ pub(super) static OF_SUBJECT: Route = Route::get(
         group: GROUP,
         summary: "List the associations with a subject",
         activity: "listing associations",
-        success: Success::json("The associations.", List(&Object(&ASSOCIATION))),
+        success: Success::json("The associations.", List(&Named(api::Association::NAME))),
     },
 )
 .details(SORTED)
@@ -126,7 +123,7 @@ async fn of_subject(call: Call) -> Answer {
 
 fn page(call: &Call, found: Vec<ResourceAssociation>) -> Answer {
     let page = call.page(call.options().schema_limits)?.of(found);
-    json(&page.iter().map(AssociationDto::from).collect::<Vec<_>>())
+    json(&page.iter().map(show_association).collect::<Vec<_>>())
 }
 
 pub(super) static CREATE: Route = Route::post(
@@ -140,7 +137,7 @@ pub(super) static CREATE: Route = Route::post(
         activity: "creating associations",
         success: Success::json(
             "The new associations, without those that existed already.",
-            Object(&ASSOCIATION_RESPONSE),
+            Named(api::AssociationResponse::NAME),
         ),
     },
 )
@@ -157,7 +154,7 @@ pub(super) static CREATE: Route = Route::post(
 async fn create(call: Call) -> Answer {
     check_enabled(&call)?;
     let request = call.read("createAssociation.request", |value| read_request(value, AssociationOp::Create))?;
-    json(&AssociatedDto::from(&call.registry().change_associations(&request, call.query.flag(&DRY_RUN)).await?))
+    json(&show_associated(&call.registry().change_associations(&request, call.query.flag(&DRY_RUN)).await?))
 }
 
 pub(super) static UPSERT: Route = Route::put(
@@ -169,7 +166,10 @@ pub(super) static UPSERT: Route = Route::put(
         group: GROUP,
         summary: "Associate a topic with subjects, or give it other schemas",
         activity: "changing associations",
-        success: Success::json("The associations that are new or got another schema.", Object(&ASSOCIATION_RESPONSE)),
+        success: Success::json(
+            "The associations that are new or got another schema.",
+            Named(api::AssociationResponse::NAME),
+        ),
     },
 )
 .details(
@@ -190,7 +190,7 @@ async fn upsert(call: Call) -> Answer {
         let detail = "Resource ID in the path parameter does not match the resource ID in the request body";
         return Err(RegistryError::InvalidAssociation { property: "resourceId", detail: detail.to_owned() }.into());
     }
-    json(&AssociatedDto::from(&call.registry().change_associations(&request, call.query.flag(&DRY_RUN)).await?))
+    json(&show_associated(&call.registry().change_associations(&request, call.query.flag(&DRY_RUN)).await?))
 }
 
 const CHANGE_ERRORS: &[crate::ErrorCode] = &[
@@ -248,7 +248,10 @@ pub(super) static BATCH_GET: Route = Route::post(
         group: GROUP,
         summary: "List the associations of several topics",
         activity: "listing associations",
-        success: Success::of_each("The answer or the error of each request, in their order.", Object(&BATCH_RESPONSE)),
+        success: Success::of_each(
+            "The answer or the error of each request, in their order.",
+            Named(api::AssociationBatchResponse::NAME),
+        ),
     },
 )
 .query(&[&INCLUDE_SCHEMAS])
@@ -271,7 +274,7 @@ pub(super) static BATCH_MUTATE: Route = Route::post(
         group: GROUP,
         summary: "Change the associations of several topics",
         activity: "changing associations",
-        success: Success::of_each("The answer or the error of each request, in their order.", Object(&BATCH_RESPONSE)),
+        success: Success::of_each("The answer or the error of each request, in their order.", Named(api::AssociationBatchResponse::NAME)),
     },
 )
 .details(
@@ -309,11 +312,17 @@ fn results(call: &Call, doing: &str, done: Vec<Result<Associated, RegistryError>
             }
         }
     }
-    let answers = answers.iter().map(|(place, answer)| (*place, ResultDto::Result(AssociatedDto::from(answer))));
-    let errors = errors.into_iter().map(|(place, error)| (place, ResultDto::Error(error)));
+    let answers = answers
+        .iter()
+        .map(|(place, answer)| (*place, api::AssociationResult { error: None, result: Some(show_associated(answer)) }));
+    let errors =
+        errors.into_iter().map(|(place, error)| (place, api::AssociationResult { error: Some(error), result: None }));
     let mut results: Vec<_> = answers.chain(errors).collect();
     results.sort_by_key(|(place, _)| *place);
-    json(&batch::shorten(call.room, BatchDto { results: results.into_iter().map(|(_, result)| result).collect() }))
+    json(&batch::shorten(
+        call.room,
+        api::AssociationBatchResponse { results: results.into_iter().map(|(_, result)| result).collect() },
+    ))
 }
 
 /// In a batch a subject that is read-only is an error of the server, as it is in Confluent's.

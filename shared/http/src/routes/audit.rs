@@ -3,13 +3,13 @@
 use super::parameters::{CURSOR, EVENT_SUBJECT, FROM, LIMIT, NEWEST_FIRST};
 use super::route::{About, Route, Success};
 use super::rule::Rule;
-use crate::body_types::Shape::{List, Object};
-use crate::body_types::access::EVENT;
+use crate::body_types::Shape::{List, Named};
 use crate::call::{Answer, Answered, Call, json};
-use crate::dto::audit::EventDto;
+use crate::dto::audit::show_event;
 use crate::error::Failure;
 use crate::{Limits, cursor};
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::Subject;
 use registrar_store::{EventId, EventRange};
 
@@ -22,7 +22,7 @@ pub(super) static LIST: Route = Route::get(
         group: "Access",
         summary: "List audit events",
         activity: "listing audit events",
-        success: Success::json("The events that the caller may read, by time.", List(&Object(&EVENT))),
+        success: Success::json("The events that the caller may read, by time.", List(&Named(api::AuditEvent::NAME))),
     },
 )
 .details("A page has 100 events by default. It looks at no more than 1,000, so a short page may have a next one.")
@@ -39,8 +39,5 @@ async fn list(call: Call) -> Answer {
     let range = EventRange { subject: call.query.first(&EVENT_SUBJECT).map(Subject::parse), after, backward };
     let (events, next) =
         call.registry().audit_events(range, call.page(Limits { default: 100, max: 1_000 })?.limit).await?;
-    Ok(Answered {
-        next: next.map(|id| id.to_string()),
-        ..json(&events.iter().map(EventDto::from).collect::<Vec<_>>())?
-    })
+    Ok(Answered { next: next.map(|id| id.to_string()), ..json(&events.iter().map(show_event).collect::<Vec<_>>())? })
 }

@@ -5,14 +5,14 @@ use super::parameters::{NORMALIZE, VERBOSE};
 use super::route::{About, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::{Disabled, InvalidSchema, InvalidVersion, SchemaTooLarge, VersionNotFound};
-use crate::body_types::Shape::Object;
+use crate::body_types::Shape::Named;
 use crate::body_types::schema::SCHEMA_REQUEST;
-use crate::body_types::server::VERDICT;
 use crate::call::{Answer, Call, json};
-use crate::dto::server::VerdictDto;
+use crate::dto::schema::show_verdict;
 use crate::error::invalid_schema;
 use crate::error::states::{disabled, target_disabled};
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_registry::{CheckOptions, RegistryError, Verdict};
 
 const GROUP: &str = "Compatibility";
@@ -26,7 +26,7 @@ pub(super) static ALL: Route = Route::post(
         group: GROUP,
         summary: "Check a schema as registration would",
         activity: "checking compatibility",
-        success: Success::json("The verdict.", Object(&VERDICT)),
+        success: Success::json("The verdict.", Named(api::CompatibilityCheckResponse::NAME)),
     },
 )
 .details(
@@ -52,7 +52,7 @@ pub(super) static ONE: Route = Route::post(
         group: GROUP,
         summary: "Check a schema against one version",
         activity: "checking compatibility",
-        success: Success::json("The verdict.", Object(&VERDICT)),
+        success: Success::json("The verdict.", Named(api::CompatibilityCheckResponse::NAME)),
     },
 )
 .details(
@@ -89,5 +89,5 @@ fn answer(call: &Call, verdict: Result<Verdict, RegistryError>) -> Answer {
         }
         other => other?,
     };
-    json(&VerdictDto::new(&verdict, verbose))
+    json(&show_verdict(&verdict, verbose))
 }

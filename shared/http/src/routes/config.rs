@@ -6,11 +6,11 @@ use super::rule::Rule;
 use crate::ErrorCode::{
     ConfigNotSet, Denied, InvalidLevel, InvalidRuleSet, InvalidSubject, SchemaTooLarge, SubjectNotFound,
 };
-use crate::body_types::Shape::Object;
-use crate::body_types::settings::{CONFIG, CONFIG_UPDATE};
+use crate::body_types::Shape::Named;
 use crate::call::{Answer, Call, json};
-use crate::dto::config::{ConfigDto, SentTexts, read};
+use crate::dto::config::{SentTexts, read};
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_registry::RegistryError;
 
 const GROUP: &str = "Configuration";
@@ -25,7 +25,7 @@ pub(super) static GET_TOP: Route = Route::get(
         group: GROUP,
         summary: "Read the top-level configuration",
         activity: "reading the configuration",
-        success: Success::json("The configuration.", Object(&CONFIG)),
+        success: Success::json("The configuration.", Named(api::Config::NAME)),
     },
 )
 .details("Members that are not set have the server's defaults.")
@@ -41,7 +41,7 @@ pub(super) static GET: Route = Route::get(
         group: GROUP,
         summary: "Read the configuration of a subject or context",
         activity: "reading the configuration",
-        success: Success::json("The configuration.", Object(&CONFIG)),
+        success: Success::json("The configuration.", Named(api::Config::NAME)),
     },
 )
 .query(&[&DEFAULT_TO_GLOBAL, &STORED])
@@ -50,10 +50,10 @@ pub(super) static GET: Route = Route::get(
 async fn get(call: Call) -> Answer {
     if call.query.flag(&STORED) {
         let (config, _) = call.registry().stored_settings(call.scope().as_ref()).await?;
-        return json(&ConfigDto::Current(&config.ok_or_else(|| RegistryError::ConfigNotSet(call.subject()))?));
+        return json(&api::Config::from(&config.ok_or_else(|| RegistryError::ConfigNotSet(call.subject()))?));
     }
     let default_to_global = call.query.flag(&DEFAULT_TO_GLOBAL);
-    json(&ConfigDto::Current(&call.registry().config(call.scope().as_ref(), default_to_global).await?))
+    json(&api::Config::from(&call.registry().config(call.scope().as_ref(), default_to_global).await?))
 }
 
 pub(super) static PUT_TOP: Route = Route::put(
@@ -65,10 +65,10 @@ pub(super) static PUT_TOP: Route = Route::put(
         group: GROUP,
         summary: "Change the top-level configuration",
         activity: "updating the configuration",
-        success: Success::json("All members that are set after the change.", Object(&CONFIG_UPDATE)),
+        success: Success::json("All members that are set after the change.", Named(api::ConfigUpdateRequest::NAME)),
     },
 )
-.body(&CONFIG_UPDATE, EXAMPLE)
+.named_body(api::ConfigUpdateRequest::NAME, EXAMPLE)
 .errors(&[InvalidLevel, Denied, SchemaTooLarge, InvalidRuleSet]);
 
 pub(super) static PUT: Route = Route::put(
@@ -80,11 +80,11 @@ pub(super) static PUT: Route = Route::put(
         group: GROUP,
         summary: "Change the configuration of a subject or context",
         activity: "updating the configuration",
-        success: Success::json("All members that are set after the change.", Object(&CONFIG_UPDATE)),
+        success: Success::json("All members that are set after the change.", Named(api::ConfigUpdateRequest::NAME)),
     },
 )
 .details("The subject need not exist.")
-.body(&CONFIG_UPDATE, EXAMPLE)
+.named_body(api::ConfigUpdateRequest::NAME, EXAMPLE)
 .errors(&[InvalidLevel, Denied, InvalidSubject, SchemaTooLarge, InvalidRuleSet]);
 
 async fn put(mut call: Call) -> Answer {
@@ -94,7 +94,7 @@ async fn put(mut call: Call) -> Answer {
         call.registry = room.guard(call.registry, Some(sent.clone()));
     }
     let config = call.registry().set_config(call.scope().as_ref(), update).await?;
-    json(&ConfigDto::Updated(&sent.repeated_in(config)))
+    json(&api::ConfigUpdateRequest::from(&sent.repeated_in(config)))
 }
 
 pub(super) static DELETE_TOP: Route = Route::delete(
@@ -106,7 +106,7 @@ pub(super) static DELETE_TOP: Route = Route::delete(
         group: GROUP,
         summary: "Reset the top-level configuration",
         activity: "deleting the configuration",
-        success: Success::json("The configuration before the delete.", Object(&CONFIG)),
+        success: Success::json("The configuration before the delete.", Named(api::Config::NAME)),
     },
 )
 .errors(&[Denied]);
@@ -120,11 +120,11 @@ pub(super) static DELETE: Route = Route::delete(
         group: GROUP,
         summary: "Delete the configuration of a subject or context",
         activity: "deleting the configuration",
-        success: Success::json("The configuration before the delete.", Object(&CONFIG)),
+        success: Success::json("The configuration before the delete.", Named(api::Config::NAME)),
     },
 )
 .errors(&[SubjectNotFound, Denied]);
 
 async fn delete(call: Call) -> Answer {
-    json(&ConfigDto::Current(&call.registry().delete_config(call.scope().as_ref()).await?))
+    json(&api::Config::from(&call.registry().delete_config(call.scope().as_ref()).await?))
 }

@@ -5,15 +5,16 @@ use super::parameters::{FORCE_REGISTER, NORMALIZE};
 use super::route::{About, Parameter, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::{ContentRuleExists, ContentRuleNotFound, Denied, InvalidContentRule, SchemaTooLarge};
-use crate::body_types::Shape::{Flag, List, Object, Text};
-use crate::body_types::content_rules::{CONTENT_RULE, CONTENT_RULE_REQUEST, VALIDATION};
+use crate::body_types::Shape::{Flag, List, Named, Text};
+use crate::body_types::content_rules::CONTENT_RULE_REQUEST;
 use crate::body_types::schema::SCHEMA_REQUEST;
 use crate::call::{Answer, Answered, Call, json};
 use crate::context_prefix::BadContext;
-use crate::dto::content_rules::{ContentRuleDto, read};
-use crate::dto::validation::ValidationDto;
+use crate::dto::content_rules::read;
+use crate::dto::validation::show_validation;
 use crate::error::{Failure, refusal};
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::{ContentRule, ContextName, SubjectGlob};
 use registrar_registry::{PRESETS, Preset, RegisterOptions};
 
@@ -29,7 +30,7 @@ pub(super) static LIST: Route = Route::get(
         group: GROUP,
         summary: "List the content rules",
         activity: "reading content rules",
-        success: Success::json("The rules, by name.", List(&Object(&CONTENT_RULE))),
+        success: Success::json("The rules, by name.", List(&Named(api::ContentRule::NAME))),
     },
 )
 .details(
@@ -41,7 +42,7 @@ async fn list(call: Call) -> Answer {
 }
 
 fn all(rules: &[ContentRule]) -> Answer {
-    json(&rules.iter().map(ContentRuleDto::from).collect::<Vec<_>>())
+    json(&rules.iter().map(api::ContentRule::from).collect::<Vec<_>>())
 }
 
 pub(super) static ADD: Route = Route::post(
@@ -53,7 +54,7 @@ pub(super) static ADD: Route = Route::post(
         group: GROUP,
         summary: "Add a content rule",
         activity: "changing a content rule",
-        success: Success::json("The rule.", Object(&CONTENT_RULE)),
+        success: Success::json("The rule.", Named(api::ContentRule::NAME)),
     },
 )
 .details("An addition to Confluent's calls. It holds for every registration that commits later. The same rule again changes nothing.")
@@ -93,7 +94,7 @@ async fn set(call: &Call, mut rule: ContentRule, replaces: bool) -> Answer {
         }
     }
     call.registry().set_content_rule(context.as_ref(), &rule, replaces).await?;
-    json(&ContentRuleDto::from(&rule))
+    json(&api::ContentRule::from(&rule))
 }
 
 pub(super) static GET: Route = Route::get(
@@ -105,14 +106,14 @@ pub(super) static GET: Route = Route::get(
         group: GROUP,
         summary: "Read a content rule",
         activity: "reading content rules",
-        success: Success::json("The rule.", Object(&CONTENT_RULE)),
+        success: Success::json("The rule.", Named(api::ContentRule::NAME)),
     },
 )
 .details("An addition to Confluent's calls.")
 .errors(&[ContentRuleNotFound]);
 
 async fn get(call: Call) -> Answer {
-    json(&ContentRuleDto::from(&call.registry().content_rule(call.param("ruleName")).await?))
+    json(&api::ContentRule::from(&call.registry().content_rule(call.param("ruleName")).await?))
 }
 
 pub(super) static PUT: Route = Route::put(
@@ -124,7 +125,7 @@ pub(super) static PUT: Route = Route::put(
         group: GROUP,
         summary: "Add or replace a content rule",
         activity: "changing a content rule",
-        success: Success::json("The rule.", Object(&CONTENT_RULE)),
+        success: Success::json("The rule.", Named(api::ContentRule::NAME)),
     },
 )
 .details("An addition to Confluent's calls. The body is the whole rule.")
@@ -167,7 +168,7 @@ pub(super) static LIST_PRESETS: Route = Route::get(
         group: GROUP,
         summary: "List the presets of content rules",
         activity: "listing presets",
-        success: Success::json("The rule that each preset adds.", List(&Object(&CONTENT_RULE))),
+        success: Success::json("The rule that each preset adds.", List(&Named(api::ContentRule::NAME))),
     },
 )
 .details("An addition to Confluent's calls. None is in force until it is added as a rule, with the member `preset`.")
@@ -186,7 +187,7 @@ pub(super) static VALIDATE: Route = Route::post(
         group: GROUP,
         summary: "Try a registration without making it",
         activity: "validating a schema",
-        success: Success::json("What the registration would answer, also if that is a refusal.", Object(&VALIDATION)),
+        success: Success::json("What the registration would answer, also if that is a refusal.", Named(api::Validation::NAME)),
     },
 )
 .details(
@@ -201,7 +202,7 @@ async fn validate(call: Call) -> Answer {
     let (normalize, force) = (call.query.flag(&NORMALIZE), call.query.flag(&FORCE_REGISTER));
     let options = RegisterOptions { normalize, force, ..RegisterOptions::default() };
     let validation = call.registry().validate(&call.subject(), request, options).await?;
-    json(&ValidationDto::new(validation, !force, |failure| refusal(failure, None, call.options().legacy_conflict_code)))
+    json(&show_validation(validation, !force, |failure| refusal(failure, None, call.options().legacy_conflict_code)))
 }
 
 pub(super) static NO_DRY_RUN: Parameter = Parameter {

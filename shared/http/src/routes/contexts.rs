@@ -5,12 +5,13 @@ use super::parameters::{CONTEXT_PREFIX, LIMIT, OFFSET};
 use super::route::{About, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::{ContextNotEmpty, InvalidSubject, NotFound, SchemaTooLarge};
-use crate::body_types::Shape::{List, Object, Text};
-use crate::body_types::server::{CONTEXT, CONTEXT_REQUEST};
+use crate::body_types::Shape::{List, Named, Text};
+use crate::body_types::server::CONTEXT_REQUEST;
 use crate::call::{Answer, Answered, Call, json};
-use crate::dto::context::{ContextDto, ContextRequest, read};
+use crate::dto::context::{ContextRequest, read, show_context};
 use crate::error::Failure;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::{ContextName, Subject};
 
 const GROUP: &str = "Contexts";
@@ -47,7 +48,7 @@ pub(super) static CREATE: Route = Route::post(
         group: GROUP,
         summary: "Create or describe a context",
         activity: "creating a context",
-        success: Success::json("The context.", Object(&CONTEXT)),
+        success: Success::json("The context.", Named(api::Context::NAME)),
     },
 )
 .details("A registration creates its context as well. An addition to Confluent's calls.")
@@ -57,7 +58,7 @@ pub(super) static CREATE: Route = Route::post(
 
 async fn create(call: Call) -> Answer {
     let ContextRequest { name, description } = call.read("createContext.request", read)?;
-    json(&ContextDto::from(&call.registry().create_context(&name, description).await?))
+    json(&show_context(&call.registry().create_context(&name, description).await?))
 }
 
 pub(super) static GET: Route = Route::get(
@@ -69,14 +70,14 @@ pub(super) static GET: Route = Route::get(
         group: GROUP,
         summary: "Read a context",
         activity: "reading a context",
-        success: Success::json("The context.", Object(&CONTEXT)),
+        success: Success::json("The context.", Named(api::Context::NAME)),
     },
 )
 .details("An addition to Confluent's calls. The default context has no path: `/contexts/.` is answered as the root.")
 .errors(&[NotFound]);
 
 async fn get(call: Call) -> Answer {
-    json(&ContextDto::from(&call.registry().context(&name(&call)?).await?))
+    json(&show_context(&call.registry().context(&name(&call)?).await?))
 }
 
 pub(super) static DELETE: Route = Route::delete(

@@ -8,12 +8,13 @@ use crate::ErrorCode::{
     self, InvalidKekOrDek, InvalidVersion, KekOrDekExists, KekOrDekNotFound, KekOrDekNotSoftDeleted, KekSoftDeleted,
     KmsFailed, KmsForbidden, NotFound, TooManyDeks, UnsupportedMediaType,
 };
-use crate::body_types::Shape::{Integer, List, Object, Text};
-use crate::body_types::key_registry::{DEK, DEK_REQUEST};
+use crate::body_types::Shape::{Integer, List, Named, Text};
+use crate::body_types::key_registry::DEK_REQUEST;
 use crate::call::{Answer, Answered, Call, json};
-use crate::dto::key_registry::{DekBody, DekDto, read_dek};
+use crate::dto::key_registry::{DekBody, read_dek, show_dek};
 use crate::error::Failure;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::{DekAlgorithm, DekName, DekSubject, Version, VersionSpec};
 use registrar_registry::{DekChange, DekVersions};
 
@@ -51,7 +52,7 @@ pub(super) static CREATE_BY_BODY: Route = Route::post(
         group: GROUP,
         summary: "Create a DEK of the subject in the body",
         activity: "creating a DEK",
-        success: Success::json("The version of the DEK.", Object(&DEK)),
+        success: Success::json("The version of the DEK.", Named(api::Dek::NAME)),
     },
 )
 .writes()
@@ -63,7 +64,7 @@ pub(super) static CREATE_BY_BODY: Route = Route::post(
 async fn create_by_body(call: Call) -> Answer {
     let DekBody { subject, algorithm, request } = call.read("createDek.request", |body| read_dek(body, false))?;
     let name = dek_name(&call, subject.as_deref().unwrap_or_default(), algorithm)?;
-    json(&DekDto::from(&call.registry().without_aliases().create_dek(&name, &request).await?))
+    json(&show_dek(&call.registry().without_aliases().create_dek(&name, &request).await?))
 }
 
 pub(super) static CREATE: Route = Route::post(
@@ -75,7 +76,7 @@ pub(super) static CREATE: Route = Route::post(
         group: GROUP,
         summary: "Create a DEK",
         activity: "creating a DEK",
-        success: Success::json("The version of the DEK.", Object(&DEK)),
+        success: Success::json("The version of the DEK.", Named(api::Dek::NAME)),
     },
 )
 .writes()
@@ -88,7 +89,7 @@ pub(super) static CREATE: Route = Route::post(
 async fn create(call: Call) -> Answer {
     let body = call.read("createDek.request", |body| read_dek(body, call.query.flag(&REWRAP)))?;
     let name = dek_name(&call, call.param("subject"), body.algorithm)?;
-    json(&DekDto::from(&call.registry().create_dek(&name, &body.request).await?))
+    json(&show_dek(&call.registry().create_dek(&name, &body.request).await?))
 }
 
 pub(super) static FIRST: Route = Route::get(
@@ -100,7 +101,7 @@ pub(super) static FIRST: Route = Route::get(
         group: GROUP,
         summary: "Get version 1 of a DEK",
         activity: "reading a DEK",
-        success: Success::json("The version of the DEK.", Object(&DEK)),
+        success: Success::json("The version of the DEK.", Named(api::Dek::NAME)),
     },
 )
 .query(&[&ALGORITHM, &DELETED_KEYS])
@@ -120,7 +121,7 @@ pub(super) static VERSION: Route = Route::get(
         group: GROUP,
         summary: "Get a version of a DEK",
         activity: "reading a DEK",
-        success: Success::json("The version of the DEK.", Object(&DEK)),
+        success: Success::json("The version of the DEK.", Named(api::Dek::NAME)),
     },
 )
 .query(&[&ALGORITHM, &DELETED_KEYS])
@@ -132,7 +133,7 @@ async fn version(call: Call) -> Answer {
 }
 
 async fn answer_version(call: &Call, name: &DekName, version: VersionSpec) -> Answer {
-    json(&DekDto::from(&call.registry().dek(name, version, call.query.flag(&DELETED_KEYS)).await?))
+    json(&show_dek(&call.registry().dek(name, version, call.query.flag(&DELETED_KEYS)).await?))
 }
 
 pub(super) static VERSIONS: Route = Route::get(

@@ -10,14 +10,14 @@ use crate::ErrorCode::{
     ContentRuleBroken, Disabled, DraftNotFound, Incompatible, InvalidRuleSet, InvalidSchema, InvalidSubject,
     LegacyIncompatible, OwnDraft, SchemaTooLarge, TooManyDrafts,
 };
-use crate::body_types::Shape::{Integer, List, Object};
-use crate::body_types::drafts::DRAFT;
-use crate::body_types::schema::{REGISTERED, SCHEMA_REQUEST};
+use crate::body_types::Shape::{Integer, List, Named};
+use crate::body_types::schema::SCHEMA_REQUEST;
 use crate::call::{Answer, Call, json};
-use crate::dto::drafts::DraftDto;
-use crate::dto::schema::RegisteredDto;
+use crate::dto::drafts::{show_created, show_draft, show_entry};
+use crate::dto::schema::show_registered;
 use crate::error::Failure;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_registry::RegisterOptions;
 use registrar_store::DraftNumber;
 
@@ -32,14 +32,14 @@ pub(super) static LIST: Route = Route::get(
         group: GROUP,
         summary: "List the drafts of a subject",
         activity: "listing drafts",
-        success: Success::json("The drafts by number, without their contents.", List(&Object(&DRAFT))),
+        success: Success::json("The drafts by number, without their contents.", List(&Named(api::Draft::NAME))),
     },
 );
 
 async fn list(call: Call) -> Answer {
     let subject = call.subject();
     let entries = call.registry().drafts(&subject).await?;
-    json(&entries.iter().map(|entry| DraftDto::listed(&subject, entry)).collect::<Vec<_>>())
+    json(&entries.iter().map(|entry| show_entry(&subject, entry)).collect::<Vec<_>>())
 }
 
 pub(super) static CREATE: Route = Route::post(
@@ -51,7 +51,7 @@ pub(super) static CREATE: Route = Route::post(
         group: GROUP,
         summary: "Store a schema as a draft",
         activity: "creating a draft",
-        success: Success::json("The draft, without its content.", Object(&DRAFT)),
+        success: Success::json("The draft, without its content.", Named(api::Draft::NAME)),
     },
 )
 .details(
@@ -67,7 +67,7 @@ async fn create(call: Call) -> Answer {
     refuse_dry_run(&call)?;
     let subject = call.subject();
     let entry = call.registry().create_draft(&subject, call.schema("createDraft.request")?).await?;
-    json(&DraftDto::created(&subject, &entry))
+    json(&show_created(&subject, &entry))
 }
 
 pub(super) static GET: Route = Route::get(
@@ -79,14 +79,14 @@ pub(super) static GET: Route = Route::get(
         group: GROUP,
         summary: "Read a draft",
         activity: "reading a draft",
-        success: Success::json("The draft.", Object(&DRAFT)),
+        success: Success::json("The draft.", Named(api::Draft::NAME)),
     },
 )
 .errors(&[DraftNotFound]);
 
 async fn get(call: Call) -> Answer {
     let subject = call.subject();
-    json(&DraftDto::whole(&subject, &call.registry().draft(&subject, number(&call)?).await?))
+    json(&show_draft(&subject, &call.registry().draft(&subject, number(&call)?).await?))
 }
 
 pub(super) static DISCARD: Route = Route::delete(
@@ -118,7 +118,7 @@ pub(super) static APPROVE: Route = Route::post(
         group: GROUP,
         summary: "Register a draft",
         activity: "approving a draft",
-        success: Success::json("The registered schema.", Object(&REGISTERED)),
+        success: Success::json("The registered schema.", Named(api::RegisterSchemaResponse::NAME)),
     },
 )
 .details(
@@ -149,7 +149,7 @@ async fn approve(call: Call) -> Answer {
         ..RegisterOptions::default()
     };
     let registered = call.registry().approve_draft(&call.subject(), number(&call)?, &options).await?;
-    Ok(json(&RegisteredDto::from(&registered))?.about(registered.version, registered.state))
+    Ok(json(&show_registered(&registered))?.about(registered.version, registered.state))
 }
 
 fn number(call: &Call) -> Result<DraftNumber, Failure> {

@@ -3,11 +3,11 @@
 use super::route::{About, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::Unavailable;
-use crate::body_types::Shape::Object;
-use crate::body_types::access::HEALTH as STATUS;
-use crate::call::{Answer, Answered, Call};
+use crate::body_types::Shape::Named;
+use crate::call::{Answer, Call, json};
 use crate::error::Failure;
 use futures_util::lock::Mutex;
+use registrar_api as api;
 use registrar_store::{Deadline, TimeLimit};
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ pub(super) static LIVE: Route = Route::get(
         group: "Server",
         summary: "Check that the process answers",
         activity: "answering a probe",
-        success: Success::json("It answers.", Object(&STATUS)),
+        success: Success::json("It answers.", Named(api::Health::NAME)),
     },
 )
 .without_table()
@@ -41,14 +41,14 @@ pub(super) static HEALTH: Route = Route::get(
         group: "Server",
         summary: "The same as /live",
         activity: "answering a probe",
-        success: Success::json("It answers.", Object(&STATUS)),
+        success: Success::json("It answers.", Named(api::Health::NAME)),
     },
 )
 .without_table()
 .unkept();
 
 async fn up(_: Call) -> Answer {
-    Ok(Answered::with(r#"{"status":"UP"}"#))
+    json(&api::Health { status: "UP".into() })
 }
 
 pub(super) static READY: Route = Route::get(
@@ -60,7 +60,7 @@ pub(super) static READY: Route = Route::get(
         group: "Server",
         summary: "Check that the table can be read",
         activity: "answering a probe",
-        success: Success::json("It could be read within the last second.", Object(&STATUS)),
+        success: Success::json("It could be read within the last second.", Named(api::Health::NAME)),
     },
 )
 .errors(&[Unavailable])

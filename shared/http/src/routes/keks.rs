@@ -8,12 +8,13 @@ use crate::ErrorCode::{
     UnsupportedMediaType,
 };
 use crate::Limits;
-use crate::body_types::Shape::{List, Object, Text};
-use crate::body_types::key_registry::{KEK, KEK_REQUEST, KEK_UPDATE};
+use crate::body_types::Shape::{List, Named, Text};
+use crate::body_types::key_registry::{KEK_REQUEST, KEK_UPDATE};
 use crate::call::{Answer, Answered, Call, json};
-use crate::dto::key_registry::{KekDto, read_kek, read_kek_update};
+use crate::dto::key_registry::{read_kek, read_kek_update, show_kek};
 use crate::error::Failure;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::KekName;
 use registrar_registry::{KeyRegistryError, RegistryError};
 
@@ -51,7 +52,7 @@ pub(super) static CREATE: Route = Route::post(
         group: GROUP,
         summary: "Create a KEK",
         activity: "creating a KEK",
-        success: Success::json("The KEK.", Object(&KEK)),
+        success: Success::json("The KEK.", Named(api::Kek::NAME)),
     },
 )
 .writes()
@@ -62,7 +63,7 @@ pub(super) static CREATE: Route = Route::post(
 
 async fn create(call: Call) -> Answer {
     let request = call.read("createKek.request", read_kek)?;
-    json(&KekDto::from(&call.registry().create_kek(request, call.query.flag(&TEST_SHARING)).await?))
+    json(&show_kek(&call.registry().create_kek(request, call.query.flag(&TEST_SHARING)).await?))
 }
 
 pub(super) static GET: Route = Route::get(
@@ -74,14 +75,14 @@ pub(super) static GET: Route = Route::get(
         group: GROUP,
         summary: "Get a KEK",
         activity: "reading a KEK",
-        success: Success::json("The KEK.", Object(&KEK)),
+        success: Success::json("The KEK.", Named(api::Kek::NAME)),
     },
 )
 .query(&[&DELETED_KEYS])
 .errors(&[KekOrDekNotFound, InvalidKekOrDek]);
 
 async fn get(call: Call) -> Answer {
-    json(&KekDto::from(&call.registry().kek(&kek_name(&call)?, call.query.flag(&DELETED_KEYS)).await?))
+    json(&show_kek(&call.registry().kek(&kek_name(&call)?, call.query.flag(&DELETED_KEYS)).await?))
 }
 
 pub(super) static PUT: Route = Route::put(
@@ -93,7 +94,7 @@ pub(super) static PUT: Route = Route::put(
         group: GROUP,
         summary: "Change a KEK",
         activity: "changing a KEK",
-        success: Success::json("The KEK.", Object(&KEK)),
+        success: Success::json("The KEK.", Named(api::Kek::NAME)),
     },
 )
 .query(&[&TEST_SHARING])
@@ -103,7 +104,7 @@ pub(super) static PUT: Route = Route::put(
 async fn put(call: Call) -> Answer {
     let update = call.read("putKek.request", read_kek_update)?;
     let (name, tests_sharing) = (kek_name(&call)?, call.query.flag(&TEST_SHARING));
-    json(&KekDto::from(&call.registry().update_kek(&name, &update, tests_sharing).await?))
+    json(&show_kek(&call.registry().update_kek(&name, &update, tests_sharing).await?))
 }
 
 pub(super) static DELETE: Route = Route::delete(
@@ -157,14 +158,14 @@ pub(super) static TEST: Route = Route::post(
         group: GROUP,
         summary: "Test a shared KEK",
         activity: "testing a KEK",
-        success: Success::json("The KEK: its KMS key has wrapped and unwrapped a new key.", Object(&KEK)),
+        success: Success::json("The KEK: its KMS key has wrapped and unwrapped a new key.", Named(api::Kek::NAME)),
     },
 )
 .writes()
 .errors(&[KekOrDekNotFound, InvalidKekOrDek, KmsForbidden, KmsFailed, UnsupportedMediaType]);
 
 async fn test(call: Call) -> Answer {
-    json(&KekDto::from(&call.registry().test_kek(&kek_name(&call)?).await?))
+    json(&show_kek(&call.registry().test_kek(&kek_name(&call)?).await?))
 }
 
 pub(super) fn kek_name(call: &Call) -> Result<KekName, Failure> {

@@ -3,14 +3,15 @@
 use super::route::{About, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::NotFound;
-use crate::body_types::Shape::{List, Object};
-use crate::body_types::access::{KEY, KEY_REQUEST, ROTATION};
+use crate::body_types::Shape::{List, Named, Object};
+use crate::body_types::access::{KEY_REQUEST, ROTATION};
 use crate::call::{Answer, Answered, Call, json};
-use crate::dto::access::{KeyDto, KeyRequest, RotationRequest};
+use crate::dto::access::{KeyRequest, RotationRequest, show_key};
 use crate::error::Failure;
 use crate::gate::api_key::{ApiKey, random};
 use crate::gate::{DAY_MILLIS, principal_of};
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_registry::{RegistryError, Rotation};
 use registrar_store::{KeyId, KeyItem};
 use std::num::NonZeroU32;
@@ -27,7 +28,7 @@ pub(super) static LIST: Route = Route::get(
         group: "Access",
         summary: "List keys",
         activity: "listing keys",
-        success: Success::json("The keys, without secrets, by id.", List(&Object(&KEY))),
+        success: Success::json("The keys, without secrets, by id.", List(&Named(api::Key::NAME))),
     },
 )
 .unkept();
@@ -37,7 +38,7 @@ async fn list(call: Call) -> Answer {
     json(
         &keys
             .iter()
-            .map(|(key, day)| KeyDto::new(key, None, day.map(|day| day.saturating_mul(DAY_MILLIS))))
+            .map(|(key, day)| show_key(key, None, day.map(|day| day.saturating_mul(DAY_MILLIS))))
             .collect::<Vec<_>>(),
     )
 }
@@ -51,7 +52,7 @@ pub(super) static CREATE: Route = Route::post(
         group: "Access",
         summary: "Create a key",
         activity: "creating a key",
-        success: Success::json("The key. Its secret is never shown again.", Object(&KEY)),
+        success: Success::json("The key. Its secret is never shown again.", Named(api::Key::NAME)),
     },
 )
 .writes()
@@ -89,7 +90,7 @@ async fn create(call: Call) -> Answer {
     principal_of(&item).map_err(|why| Failure::BadRequest(format!("Invalid key: {why}")))?;
     call.registry().begin_policy(random()?).await?;
     call.registry().create_key(&item).await?;
-    json(&KeyDto::new(&item, Some(key.reveal()), None))
+    json(&show_key(&item, Some(key.reveal()), None))
 }
 
 pub(super) static ROTATE: Route = Route::post(
@@ -101,7 +102,7 @@ pub(super) static ROTATE: Route = Route::post(
         group: "Access",
         summary: "Give a key a new secret",
         activity: "rotating a key",
-        success: Success::json("The key. Its secret is never shown again.", Object(&KEY)),
+        success: Success::json("The key. Its secret is never shown again.", Named(api::Key::NAME)),
     },
 )
 .writes()
@@ -118,7 +119,7 @@ async fn rotate(call: Call) -> Answer {
     let (grace, expires) =
         (after(&call, NonZeroU32::new(request.grace_seconds)), after(&call, request.expires_in_seconds));
     let item = call.registry().rotate_key(key.id, Rotation { secret, grace, expires }).await?;
-    json(&KeyDto::new(&item, Some(key.reveal()), None))
+    json(&show_key(&item, Some(key.reveal()), None))
 }
 
 pub(super) static REVOKE: Route = Route::delete(

@@ -7,15 +7,16 @@ use crate::ErrorCode::{
     self, Disabled, InvalidSchema, InvalidVersion, NotFound, SchemaNotFound, SchemaTooLarge, SubjectNotFound,
     VersionNotFound,
 };
-use crate::body_types::Shape::Object;
-use crate::body_types::messages::{DECODE_REQUEST, DECODED, ENCODE_REQUEST, ENCODED, INFER_REQUEST, INFERRED};
+use crate::body_types::Shape::Named;
+use crate::body_types::messages::{DECODE_REQUEST, ENCODE_REQUEST, INFER_REQUEST};
 use crate::call::{Answer, Call, json};
-use crate::dto::messages::{DecodeRequest, DecodedDto, EncodeRequest, EncodedDto, InferRequest, InferredDto};
+use crate::dto::messages::{DecodeRequest, EncodeRequest, InferRequest};
 use crate::error::Failure;
 use crate::{CodecOptions, Codecs, WireMessage};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::{Guid, SchemaId, SchemaType, Subject, VersionSpec};
 use registrar_registry::{RegistryError, SchemaAddress, WholeSchema};
 
@@ -40,7 +41,7 @@ pub(super) static ENCODE: Route = Route::post(
         group: GROUP,
         summary: "Encode JSON to the wire format",
         activity: "encoding a message",
-        success: Success::json("The message.", Object(&ENCODED)),
+        success: Success::json("The message.", Named(api::EncodedMessage::NAME)),
     },
 )
 .details("Only with `REGISTRAR_CODECS`. Without `id`, `guid` or `version`, the latest version of `subject` is used.")
@@ -55,8 +56,9 @@ async fn encode(call: Call) -> Answer {
     let address = named(&call, id, guid, version)?.map_or_else(|| in_subject(&call, VersionSpec::Latest), Ok)?;
     let schema = read_schema(&call, address).await?;
     let wire = codecs.encode(&schema, &value, message_type.as_deref(), framing).map_err(cannot("encode"))?;
-    let (message, header) = (STANDARD.encode(wire.message), wire.header.map(|header| STANDARD.encode(header)));
-    json(&EncodedDto { id: schema.id.get(), guid: schema.guid.to_string(), message, header })
+    let (message, header) =
+        (STANDARD.encode(wire.message).into(), wire.header.map(|header| STANDARD.encode(header).into()));
+    json(&api::EncodedMessage { id: schema.id.get(), guid: schema.guid.to_string().into(), message, header })
 }
 
 pub(super) static DECODE: Route = Route::post(
@@ -68,7 +70,7 @@ pub(super) static DECODE: Route = Route::post(
         group: GROUP,
         summary: "Decode the wire format to JSON",
         activity: "decoding a message",
-        success: Success::json("The content.", Object(&DECODED)),
+        success: Success::json("The content.", Named(api::DecodedMessage::NAME)),
     },
 )
 .details("Only with `REGISTRAR_CODECS`. Without `id`, `guid` or `version`, the header or prefix names the schema.")
@@ -100,8 +102,14 @@ async fn decode(call: Call) -> Answer {
         codecs.decode(&schema, &wire)
     };
     let (value, message_type) = decoded.map_err(cannot("decode"))?;
-    let schema_type = schema.content.schema_type.name();
-    json(&DecodedDto { id: schema.id.get(), guid: schema.guid.to_string(), schema_type, message_type, value })
+    let (schema_type, message_type) = (schema.content.schema_type.name().into(), message_type.map(Into::into));
+    json(&api::DecodedMessage {
+        id: schema.id.get(),
+        guid: schema.guid.to_string().into(),
+        schema_type,
+        message_type,
+        value,
+    })
 }
 
 pub(super) static INFER: Route = Route::post(
@@ -113,7 +121,7 @@ pub(super) static INFER: Route = Route::post(
         group: GROUP,
         summary: "Make a schema from samples or a table",
         activity: "inferring a schema",
-        success: Success::json("The schema. It is not registered.", Object(&INFERRED)),
+        success: Success::json("The schema. It is not registered.", Named(api::InferredSchema::NAME)),
     },
 )
 .details("Only with `REGISTRAR_CODECS`.")
@@ -133,7 +141,8 @@ async fn infer(call: Call) -> Answer {
         (None, Some(table), SchemaType::Avro) => codecs.infer_table(name.as_deref(), &table),
         _ => Err("give either 'samples', or 'table' for Avro".to_owned()),
     };
-    json(&InferredDto { schema_type: schema_type.name(), schema: schema.map_err(cannot("infer"))?.to_string() })
+    let schema = schema.map_err(cannot("infer"))?.to_string().into();
+    json(&api::InferredSchema { schema_type: schema_type.name().into(), schema })
 }
 
 fn codecs(call: &Call) -> Result<&'static dyn Codecs, Failure> {

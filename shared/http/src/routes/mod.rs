@@ -9,7 +9,7 @@
 //! 4. Describe it in `docs/internals/spec/rest-api.md`, and name it in the row of the call in `docs/internals/spec/endpoints.tsv` and in
 //!    `tests/conformance/endpoints.tsv`. A list has `[]` after its name.
 //! 5. Add a case to `tests/conformance/cases/` that sends it.
-//! 6. `REGISTRAR_WRITE_OPENAPI=1 cargo test -p registrar-http openapi` writes `docs/reference/openapi.json`.
+//! 6. `REGISTRAR_WRITE_DOCS=1 cargo test -p registrar-http openapi` writes `docs/reference/openapi.json`.
 //! 7. `cargo test -p registrar-conformance --test endpoints` fails if the route, one of the lists or the cases lack it.
 //!    `REGISTRAR_CASES=sc- REGISTRAR_ENTRY=service cargo test -p registrar --test conformance` runs the cases of one file.
 //! 8. Name it in `CHANGELOG.md`; if Confluent does not have it, also in `docs/reference/compatibility.md`.

@@ -5,11 +5,11 @@ use super::route::{About, Route, Success};
 use super::rule::Rule;
 use super::timeout::UPDATE_MODE;
 use crate::ErrorCode::{Denied, InvalidMode, InvalidSubject, ModeNotSet, Referenced, SubjectNotFound};
-use crate::body_types::Shape::Object;
-use crate::body_types::settings::{MODE, MODE_UPDATE};
+use crate::body_types::Shape::Named;
 use crate::call::{Answer, Call, json};
-use crate::dto::mode::{ModeDto, ModeUpdateDto, read};
+use crate::dto::mode::read;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_registry::RegistryError;
 
 const GROUP: &str = "Modes";
@@ -26,7 +26,7 @@ pub(super) static GET_TOP: Route = Route::get(
         group: GROUP,
         summary: "Read the top-level mode",
         activity: "reading the mode",
-        success: Success::json("The mode.", Object(&MODE)),
+        success: Success::json("The mode.", Named(api::Mode::NAME)),
     },
 )
 .details("READWRITE if no mode is set.")
@@ -42,7 +42,7 @@ pub(super) static GET: Route = Route::get(
         group: GROUP,
         summary: "Read the mode of a subject or context",
         activity: "reading the mode",
-        success: Success::json("The mode.", Object(&MODE)),
+        success: Success::json("The mode.", Named(api::Mode::NAME)),
     },
 )
 .query(&[&DEFAULT_TO_GLOBAL, &STORED])
@@ -51,10 +51,10 @@ pub(super) static GET: Route = Route::get(
 async fn get(call: Call) -> Answer {
     if call.query.flag(&STORED) {
         let (_, mode) = call.registry().stored_settings(call.scope().as_ref()).await?;
-        return json(&ModeDto::from(Some(mode.ok_or_else(|| RegistryError::ModeNotSet(call.subject()))?)));
+        return json(&api::Mode::from(Some(mode.ok_or_else(|| RegistryError::ModeNotSet(call.subject()))?)));
     }
     let mode = call.registry().mode(call.scope().as_ref(), call.query.flag(&DEFAULT_TO_GLOBAL)).await?;
-    json(&ModeDto::from(Some(mode)))
+    json(&api::Mode::from(Some(mode)))
 }
 
 pub(super) static PUT_TOP: Route = Route::put(
@@ -66,13 +66,13 @@ pub(super) static PUT_TOP: Route = Route::put(
         group: GROUP,
         summary: "Set the top-level mode",
         activity: "updating the mode",
-        success: Success::json("The request.", Object(&MODE_UPDATE)),
+        success: Success::json("The request.", Named(api::ModeUpdateRequest::NAME)),
     },
 )
 .details(TO_IMPORT)
 .timeout(UPDATE_MODE)
 .query(&[&FORCE_MODE])
-.body(&MODE_UPDATE, EXAMPLE)
+.named_body(api::ModeUpdateRequest::NAME, EXAMPLE)
 .errors(&[InvalidMode, Denied, Referenced]);
 
 pub(super) static PUT: Route = Route::put(
@@ -84,21 +84,21 @@ pub(super) static PUT: Route = Route::put(
         group: GROUP,
         summary: "Set the mode of a subject or context",
         activity: "updating the mode",
-        success: Success::json("The request.", Object(&MODE_UPDATE)),
+        success: Success::json("The request.", Named(api::ModeUpdateRequest::NAME)),
     },
 )
 .details(TO_IMPORT)
 .timeout(UPDATE_MODE)
 .query(&[&FORCE_MODE])
-.body(&MODE_UPDATE, EXAMPLE)
+.named_body(api::ModeUpdateRequest::NAME, EXAMPLE)
 .errors(&[InvalidMode, Denied, Referenced, InvalidSubject]);
 
 async fn put(call: Call) -> Answer {
     let update = call.read("updateMode.request", read)?;
-    call.room.map_or(Ok(()), |room| room.take(&ModeUpdateDto(&update)))?;
+    call.room.map_or(Ok(()), |room| room.take(&api::ModeUpdateRequest::from(&update)))?;
     let force = call.query.flag(&FORCE_MODE);
     Box::pin(call.registry().set_mode(call.scope().as_ref(), update.clone(), force)).await?;
-    json(&ModeUpdateDto(&update))
+    json(&api::ModeUpdateRequest::from(&update))
 }
 
 pub(super) static DELETE_TOP: Route = Route::delete(
@@ -110,7 +110,7 @@ pub(super) static DELETE_TOP: Route = Route::delete(
         group: GROUP,
         summary: "Reset the top-level mode",
         activity: "deleting the mode",
-        success: Success::json("The mode before the delete.", Object(&MODE)),
+        success: Success::json("The mode before the delete.", Named(api::Mode::NAME)),
     },
 )
 .query(&[&RECURSIVE])
@@ -125,7 +125,7 @@ pub(super) static DELETE: Route = Route::delete(
         group: GROUP,
         summary: "Delete the mode of a subject or context",
         activity: "deleting the mode",
-        success: Success::json("The mode before the delete.", Object(&MODE)),
+        success: Success::json("The mode before the delete.", Named(api::Mode::NAME)),
     },
 )
 .query(&[&RECURSIVE])
@@ -133,5 +133,5 @@ pub(super) static DELETE: Route = Route::delete(
 
 async fn delete(call: Call) -> Answer {
     let mode = call.registry().delete_mode(call.scope().as_ref(), call.query.flag(&RECURSIVE)).await?;
-    json(&ModeDto::from(mode))
+    json(&api::Mode::from(mode))
 }

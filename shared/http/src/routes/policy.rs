@@ -5,15 +5,16 @@ use super::parameters::{ACTION, GROUP, KEY_ID, PRINCIPAL, RESOURCE};
 use super::route::{About, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::{NotFound, PolicyChanged};
-use crate::body_types::Shape::Object;
-use crate::body_types::access::{EXPLANATION, POLICY, actions};
+use crate::body_types::Shape::Named;
+use crate::body_types::access::actions;
 use crate::call::{Answer, Call, json};
-use crate::dto::access::{ExplanationDto, PolicyDto};
+use crate::dto::access::PolicyRequest;
 use crate::error::Failure;
 use crate::gate::api_key::random;
 use crate::gate::policy::grant_texts;
 use crate::gate::principal_of;
 use registrar_access::{Action, AuthMethod, Grants, Principal, Resource};
+use registrar_api as api;
 use registrar_cedar::Policies;
 use registrar_model::Subject;
 use registrar_registry::RegistryError;
@@ -31,14 +32,14 @@ pub(super) static GET: Route = Route::get(
         group: "Access",
         summary: "Read grants and own policies",
         activity: "reading the policy",
-        success: Success::json("The policy in the table, without that of the settings.", Object(&POLICY)),
+        success: Success::json("The policy in the table, without that of the settings.", Named(api::Policy::NAME)),
     },
 )
 .unkept();
 
 async fn get(call: Call) -> Answer {
     let PolicyItem { epoch, grants, cedar } = call.registry().store().policy().await?;
-    json(&PolicyDto { epoch: Some(epoch.number), grants: grant_texts(&grants).map_err(Failure::Internal)?, cedar })
+    json(&api::Policy { epoch: epoch.number, grants: grant_texts(&grants).map_err(Failure::Internal)?, cedar })
 }
 
 pub(super) static PUT: Route = Route::put(
@@ -50,10 +51,10 @@ pub(super) static PUT: Route = Route::put(
         group: "Access",
         summary: "Replace grants and own policies",
         activity: "changing the policy",
-        success: Success::json("The new policy.", Object(&POLICY)),
+        success: Success::json("The new policy.", Named(api::Policy::NAME)),
     },
 )
-.body(&POLICY, r#"{"grants":{"group:jwt:corp:orders":["developer=orders-*"]}}"#)
+.named_body(api::Policy::NAME, r#"{"grants":{"group:jwt:corp:orders":["developer=orders-*"]}}"#)
 .errors(&[PolicyChanged])
 .unkept();
 
@@ -62,14 +63,15 @@ async fn put(call: Call) -> Answer {
     if call.body.len() > MAX_POLICY_BYTES {
         return Err(invalid(format!("it has more than {MAX_POLICY_BYTES} bytes")));
     }
-    let request: PolicyDto = call.read_own("updatePolicy.request")?;
+    let request: PolicyRequest = call.read_own("updatePolicy.request")?;
     Grants::parse(&request.grants).map_err(invalid)?;
     if !request.cedar.is_empty() {
         Policies::parse(&[("table", &request.cedar)]).map_err(invalid)?;
     }
     let grants = serde_json::to_string(&request.grants).map_err(|error| Failure::Internal(error.to_string()))?;
     let policy = PolicyItem { epoch: Epoch { number: 0, secret: random()? }, grants, cedar: request.cedar.clone() };
-    json(&PolicyDto { epoch: Some(call.registry().set_policy(&policy, request.epoch).await?), ..request })
+    let epoch = call.registry().set_policy(&policy, request.epoch).await?;
+    json(&api::Policy { epoch, grants: request.grants, cedar: request.cedar })
 }
 
 pub(super) static EXPLAIN: Route = Route::get(
@@ -81,7 +83,7 @@ pub(super) static EXPLAIN: Route = Route::get(
         group: "Access",
         summary: "Explain a verdict",
         activity: "explaining a verdict",
-        success: Success::json("The verdict with its reasons.", Object(&EXPLANATION)),
+        success: Success::json("The verdict with its reasons.", Named(api::Explanation::NAME)),
     },
 )
 .details("Every principal may ask about itself.")
@@ -105,9 +107,9 @@ async fn explain(call: Call) -> Answer {
     if call.query.first(&KEY_ID).is_none() && other.is_some() && rights.principal.method() == AuthMethod::Key {
         reasons.push("Roles, groups and attributes of a key count only if its id is named.".to_owned());
     }
-    json(&ExplanationDto {
-        principal: rights.principal.name(),
-        groups: rights.principal.groups(),
+    json(&api::Explanation {
+        principal: rights.principal.name().into(),
+        groups: rights.principal.groups().into(),
         roles: rights.principal.grants.iter().map(ToString::to_string).collect(),
         allowed: rights.allow(action, resource),
         reasons,

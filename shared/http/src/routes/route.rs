@@ -175,6 +175,12 @@ impl Route {
         self
     }
 
+    /// As [`Route::body`], with the `NAME` of a type that answers have as well.
+    pub(super) const fn named_body(mut self, name: &'static str, example: &'static str) -> Self {
+        self.body = Some(RequestBody { shape: Shape::Named(name), required: true, example });
+        self
+    }
+
     /// With a body that may be missing.
     pub(super) const fn optional_body(mut self, shape: Shape, example: &'static str) -> Self {
         self.body = Some(RequestBody { shape, required: false, example });

@@ -7,13 +7,13 @@ use super::parameters::{
 use super::route::{About, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::{NotFound, SchemaNotFound, SchemaTooLarge};
-use crate::body_types::Shape::{Choice, List, Object, Text};
-use crate::body_types::schema::{CONTEXT_ID, LISTED_SCHEMA, SCHEMA_STRING, SUBJECT_VERSION, schema_types};
+use crate::body_types::Shape::{Choice, List, Named, Text};
+use crate::body_types::schema::schema_types;
 use crate::call::{Answer, Answered, Call, json, json_page};
-use crate::dto::schema::{ListedSchemaDto, SchemaStringDto, SubjectVersionDto};
-use crate::dto::server::ContextIdDto;
+use crate::dto::schema::{show_by_id, show_context_id, show_listed, show_subject_version};
 use crate::error::Failure;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::{Guid, Lifecycle, SchemaId, SubjectPrefix};
 use registrar_registry::{IdQuery, ListedLifecycle, RegistryError, SchemasQuery, SubjectAssociations};
 
@@ -29,7 +29,7 @@ pub(super) static LIST: Route = Route::get(
         group: GROUP,
         summary: "List schemas",
         activity: "listing schemas",
-        success: Success::json("The schemas.", List(&Object(&LISTED_SCHEMA))),
+        success: Success::json("The schemas.", List(&Named(api::ExtendedSchema::NAME))),
     },
 )
 .details("Sorted by subject and version. Without a prefix, the schemas of the default context.")
@@ -60,7 +60,7 @@ async fn list(call: Call) -> Answer {
         window,
     };
     let schemas = call.registry().schemas(&query).await?;
-    json_page(&schemas, ListedSchemaDto::from)
+    json_page(&schemas, show_listed)
 }
 
 /// The filters by association; `None` without any of them.
@@ -106,7 +106,7 @@ pub(super) static BY_ID: Route = Route::get(
         group: GROUP,
         summary: "Read a schema by its id",
         activity: "reading a schema by id",
-        success: Success::json("The schema.", Object(&SCHEMA_STRING)),
+        success: Success::json("The schema.", Named(api::SchemaString::NAME)),
     },
 )
 .details(DELETED_TOO)
@@ -118,7 +118,7 @@ async fn by_id(call: Call) -> Answer {
     let find_tags = call.query.all(&FIND_TAGS).map(str::to_owned).collect();
     let query = IdQuery { find_tags, ..id_query(&call) };
     let found = call.registry().schema_by_id(schema_id(&call)?, &query).await?;
-    let answer = json(&SchemaStringDto::from(&found))?;
+    let answer = json(&show_by_id(&found))?;
     Ok(if let Some(version) = found.version { answer.about(version, found.state) } else { answer })
 }
 
@@ -192,7 +192,7 @@ pub(super) static VERSIONS: Route = Route::get(
         activity: "listing the versions of an id",
         success: Success::json(
             "The subjects, each with the last version that was written with this id.",
-            List(&Object(&SUBJECT_VERSION)),
+            List(&Named(api::SubjectVersion::NAME)),
         ),
     },
 )
@@ -203,7 +203,7 @@ pub(super) static VERSIONS: Route = Route::get(
 async fn versions(call: Call) -> Answer {
     let id = SchemaId::new(i64::from(call.id()?)).ok_or(RegistryError::SchemaNotFound)?;
     let window = call.window(call.options().version_limits)?;
-    json_page(&call.registry().versions_of_id(id, &id_query(&call), &window).await?, SubjectVersionDto::from)
+    json_page(&call.registry().versions_of_id(id, &id_query(&call), &window).await?, show_subject_version)
 }
 
 pub(super) static BY_GUID: Route = Route::get(
@@ -215,7 +215,7 @@ pub(super) static BY_GUID: Route = Route::get(
         group: GROUP,
         summary: "Read a schema by its guid",
         activity: "reading a schema by guid",
-        success: Success::json("The schema.", Object(&SCHEMA_STRING)),
+        success: Success::json("The schema.", Named(api::SchemaString::NAME)),
     },
 )
 .details("The default context is searched first, then the others in order.")
@@ -226,7 +226,7 @@ async fn by_guid(call: Call) -> Answer {
     let text = call.param("guid");
     let guid = Guid::parse(text).ok_or_else(|| RegistryError::SchemaIdNotFound(text.to_owned()))?;
     let found = call.registry().schema_by_guid(guid, &call.query.text(&FORMAT)).await?;
-    json(&SchemaStringDto::from(&found))
+    json(&show_by_id(&found))
 }
 
 pub(super) static IDS: Route = Route::get(
@@ -238,7 +238,7 @@ pub(super) static IDS: Route = Route::get(
         group: GROUP,
         summary: "List the ids of a guid",
         activity: "listing the ids of a guid",
-        success: Success::json("The ids.", List(&Object(&CONTEXT_ID))),
+        success: Success::json("The ids.", List(&Named(api::ContextId::NAME))),
     },
 )
 .details("Sorted by context and id; empty for an unknown guid.");
@@ -249,5 +249,5 @@ async fn ids(call: Call) -> Answer {
         Some(guid) => call.registry().ids_of_guid(guid).await?,
         None => Vec::new(),
     };
-    json(&ids.iter().map(ContextIdDto::from).collect::<Vec<_>>())
+    json(&ids.iter().map(show_context_id).collect::<Vec<_>>())
 }

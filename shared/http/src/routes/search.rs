@@ -5,12 +5,12 @@ use super::route::{About, Parameter, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::NotFound;
 use crate::Limits;
-use crate::body_types::Shape::{List, Object, Text};
-use crate::body_types::search::FOUND_VERSION;
+use crate::body_types::Shape::{List, Named, Text};
 use crate::call::{Answer, Call, json_page};
-use crate::dto::search::FoundVersionDto;
+use crate::dto::search::show_found;
 use crate::error::Failure;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_formats::search::SearchTerms;
 use registrar_model::SubjectPrefix;
 use registrar_registry::SearchQuery;
@@ -31,7 +31,7 @@ pub(super) static GET: Route = Route::get(
         group: "Schemas",
         summary: "Search names, documentation, tags and owners",
         activity: "searching schemas",
-        success: Success::json("The versions, by context, subject and number.", List(&Object(&FOUND_VERSION))),
+        success: Success::json("The versions, by context, subject and number.", List(&Named(api::FoundVersion::NAME))),
     },
 )
 .details(
@@ -53,5 +53,5 @@ async fn get(call: Call) -> Answer {
         latest_only: call.query.flag(&LATEST_ONLY),
         window: call.window(Limits { default: 100, max: 1_000 })?,
     };
-    json_page(&call.registry().search_versions(&query).await?, FoundVersionDto::from)
+    json_page(&call.registry().search_versions(&query).await?, show_found)
 }

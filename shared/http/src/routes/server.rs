@@ -2,13 +2,13 @@
 
 use super::route::{About, Route, Success};
 use super::rule::Rule;
-use crate::body_types::Shape::{Any, Map, Object, Text};
-use crate::body_types::server::{CLUSTER as CLUSTER_ID, DEPLOYMENT as ATTRIBUTES, EMPTY, VERSION as NUMBER};
+use crate::body_types::Shape::{Any, Map, Named, Text};
 use crate::call::{Answer, Answered, Call, json};
 use crate::dto::read::{Body, map, parse, string};
-use crate::dto::server::{ClusterDto, DeploymentDto, EmptyDto, VersionDto};
+use crate::dto::server::{show_build, show_cluster, show_deployment};
 use crate::openapi::DOCUMENT;
 use registrar_access::Action;
+use registrar_api as api;
 
 const GROUP: &str = "Server";
 
@@ -21,13 +21,13 @@ pub(super) static ROOT: Route = Route::get(
         group: GROUP,
         summary: "Check that the server answers",
         activity: "reading the root",
-        success: Success::json("The server answers.", Object(&EMPTY)),
+        success: Success::json("The server answers.", Named(api::Empty::NAME)),
     },
 )
 .without_table();
 
 async fn root(_: Call) -> Answer {
-    json(&EmptyDto {})
+    json(&api::Empty {})
 }
 
 pub(super) static POST_ROOT: Route = Route::post(
@@ -39,7 +39,7 @@ pub(super) static POST_ROOT: Route = Route::post(
         group: GROUP,
         summary: "Check that the server reads a body",
         activity: "posting to the root",
-        success: Success::json("The server answers.", Object(&EMPTY)),
+        success: Success::json("The server answers.", Named(api::Empty::NAME)),
     },
 )
 .optional_body(Map(&Text), "{}")
@@ -50,7 +50,7 @@ async fn post_root(call: Call) -> Answer {
     if let Body::Present(body) = parse(&call.body)? {
         map(body.root(), string)?;
     }
-    json(&EmptyDto {})
+    json(&api::Empty {})
 }
 
 pub(super) static OPENAPI: Route = Route::get(
@@ -80,13 +80,13 @@ pub(super) static CLUSTER: Route = Route::get(
         group: GROUP,
         summary: "Read the cluster id",
         activity: "reading the cluster id",
-        success: Success::json("The id.", Object(&CLUSTER_ID)),
+        success: Success::json("The id.", Named(api::ServerClusterId::NAME)),
     },
 )
 .without_table();
 
 async fn cluster(call: Call) -> Answer {
-    json(&ClusterDto::from(call.options()))
+    json(&show_cluster(call.options()))
 }
 
 pub(super) static VERSION: Route = Route::get(
@@ -98,13 +98,13 @@ pub(super) static VERSION: Route = Route::get(
         group: GROUP,
         summary: "Read the server's version",
         activity: "reading the version",
-        success: Success::json("The version.", Object(&NUMBER)),
+        success: Success::json("The version.", Named(api::SchemaRegistryServerVersion::NAME)),
     },
 )
 .without_table();
 
 async fn version(call: Call) -> Answer {
-    json(&VersionDto::from(call.options()))
+    json(&show_build(call.options()))
 }
 
 pub(super) static DEPLOYMENT: Route = Route::get(
@@ -116,11 +116,11 @@ pub(super) static DEPLOYMENT: Route = Route::get(
         group: GROUP,
         summary: "Read the attributes of the deployment",
         activity: "reading the deployment",
-        success: Success::json("The attributes of the deployment.", Object(&ATTRIBUTES)),
+        success: Success::json("The attributes of the deployment.", Named(api::SchemaRegistryDeployment::NAME)),
     },
 )
 .without_table();
 
 async fn deployment(call: Call) -> Answer {
-    json(&DeploymentDto::new(call.options(), call.registry().settings().id_range))
+    json(&show_deployment(call.options(), call.registry().settings().id_range))
 }

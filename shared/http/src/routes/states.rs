@@ -8,18 +8,19 @@ use crate::ErrorCode::{
     self, Disabled, Incompatible, InvalidSchema, InvalidState, InvalidVersion, LegacyIncompatible, SchemaTooLarge,
     SubjectNotFound, VersionNotFound,
 };
-use crate::body_types::Shape::Object;
-use crate::body_types::states::{STATE, STATE_REQUEST, SUMMARY as SUMMARY_TYPE};
+use crate::body_types::Shape::Named;
+use crate::body_types::states::STATE_REQUEST;
 use crate::call::{Answer, Call, json};
-use crate::dto::states::{StateDto, SummaryDto, read};
+use crate::dto::states::{read, show_state, show_summary};
 use crate::error::Failure;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::{VersionSpec, VersionState};
 use registrar_registry::StatedVersion;
 
 const GROUP: &str = "Versions";
 const ERRORS: &[ErrorCode] = &[SubjectNotFound, VersionNotFound, InvalidVersion];
-const STATED: Success = Success::json("The version with its state.", Object(&STATE));
+const STATED: Success = Success::json("The version with its state.", Named(api::VersionState::NAME));
 
 const fn change(id: &'static str, summary: &'static str) -> About {
     let (rule, activity) = (Rule::Subject(Action::ChangeVersionState), "changing the state of a version");
@@ -27,7 +28,7 @@ const fn change(id: &'static str, summary: &'static str) -> About {
 }
 
 fn answer(stated: &StatedVersion) -> Answer {
-    Ok(json(&StateDto::from(stated))?.about(stated.version, stated.state))
+    Ok(json(&show_state(stated))?.about(stated.version, stated.state))
 }
 
 async fn set(call: &Call, state: VersionState) -> Answer {
@@ -161,7 +162,7 @@ pub(super) static SUMMARY: Route = Route::get(
         group: "Subjects",
         summary: "Summarize a subject",
         activity: "reading a subject",
-        success: Success::json("The summary.", Object(&SUMMARY_TYPE)),
+        success: Success::json("The summary.", Named(api::SubjectSummary::NAME)),
     },
 )
 .details("Only in registrar.")
@@ -169,5 +170,5 @@ pub(super) static SUMMARY: Route = Route::get(
 .errors(&[SubjectNotFound]);
 
 async fn summary(call: Call) -> Answer {
-    json(&SummaryDto::from(&call.registry().subject_summary(&call.subject(), call.query.flag(&DELETED)).await?))
+    json(&show_summary(&call.registry().subject_summary(&call.subject(), call.query.flag(&DELETED)).await?))
 }

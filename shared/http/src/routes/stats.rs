@@ -2,11 +2,11 @@
 
 use super::route::{About, Route, Success};
 use super::rule::Rule;
-use crate::body_types::Shape::Object;
-use crate::body_types::server::STATS;
+use crate::body_types::Shape::Named;
 use crate::call::{Answer, Call, json};
-use crate::dto::stats::StatsDto;
+use crate::dto::stats::show_stats;
 use registrar_access::Action;
+use registrar_api as api;
 
 pub(super) static GET: Route = Route::get(
     "/stats",
@@ -18,12 +18,12 @@ pub(super) static GET: Route = Route::get(
         group: "Server",
         summary: "Count subjects, versions and schemas",
         activity: "reading the statistics",
-        success: Success::json("The numbers.", Object(&STATS)),
+        success: Success::json("The numbers.", Named(api::Stats::NAME)),
     },
 )
 .details("The numbers come from counters. Changes through another server may be missing for 10 seconds.")
 .unkept();
 
 async fn get(call: Call) -> Answer {
-    json(&StatsDto::from(call.registry().store().census().await?))
+    json(&show_stats(call.registry().store().census().await?))
 }

@@ -11,11 +11,12 @@ use crate::ErrorCode::{
     Denied, Disabled, InvalidSchema, Referenced, SchemaNotFound, SchemaTooLarge, SubjectAssociated, SubjectNotFound,
     SubjectNotSoftDeleted, SubjectSoftDeleted,
 };
-use crate::body_types::Shape::{Integer, List, Object, Text};
-use crate::body_types::schema::{SCHEMA, SCHEMA_REQUEST};
+use crate::body_types::Shape::{Integer, List, Named, Text};
+use crate::body_types::schema::SCHEMA_REQUEST;
 use crate::call::{Answer, Call, json, json_page};
-use crate::dto::schema::SchemaDto;
+use crate::dto::schema::show_version;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_model::{SubjectPrefix, Version};
 use registrar_registry::{LookupOptions, SubjectFilter, VersionOptions};
 
@@ -56,7 +57,7 @@ pub(super) static LOOKUP: Route = Route::post(
         group: GROUP,
         summary: "Look up a schema by its content",
         activity: "looking up a schema",
-        success: Success::json("The version.", Object(&SCHEMA)),
+        success: Success::json("The version.", Named(api::Schema::NAME)),
     },
 )
 .query(&[&NORMALIZE, &FORMAT, &DELETED])
@@ -72,7 +73,7 @@ async fn lookup(call: Call) -> Answer {
         format: call.query.text(&FORMAT),
     };
     let found = Box::pin(call.registry().lookup(&call.subject(), request, &options)).await?;
-    Ok(json(&SchemaDto::from(&found))?.about(found.version, found.state))
+    Ok(json(&show_version(&found))?.about(found.version, found.state))
 }
 
 pub(super) static DELETE: Route = Route::delete(
@@ -106,7 +107,7 @@ pub(super) static WITH_METADATA: Route = Route::get(
         group: GROUP,
         summary: "Read the latest version with given metadata properties",
         activity: "looking up metadata",
-        success: Success::json("The version.", Object(&SCHEMA)),
+        success: Success::json("The version.", Named(api::Schema::NAME)),
     },
 )
 .details("Without properties, the latest version that has metadata.")
@@ -123,5 +124,5 @@ async fn with_metadata(call: Call) -> Answer {
         ..VersionOptions::default()
     };
     let found = call.registry().latest_with_metadata(&call.subject(), &properties, &options).await?;
-    Ok(json(&SchemaDto::from(&found))?.about(found.version, found.state))
+    Ok(json(&show_version(&found))?.about(found.version, found.state))
 }

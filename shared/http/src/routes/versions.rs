@@ -14,12 +14,13 @@ use crate::ErrorCode::{
     LegacyIncompatible, Referenced, SchemaTooLarge, SubjectAssociated, SubjectNotFound, VersionNotFound,
     VersionNotSoftDeleted, VersionSoftDeleted,
 };
-use crate::body_types::Shape::{Integer, List, Object};
-use crate::body_types::schema::{REGISTERED, SCHEMA, SCHEMA_REQUEST, TAG_REQUEST};
+use crate::body_types::Shape::{Integer, List, Named};
+use crate::body_types::schema::{SCHEMA_REQUEST, TAG_REQUEST};
 use crate::call::{Answer, Answered, Call, json, json_page};
-use crate::dto::schema::{RegisteredDto, SchemaDto};
+use crate::dto::schema::{show_registered, show_version};
 use crate::dto::tags;
 use registrar_access::Action;
+use registrar_api as api;
 use registrar_registry::{RegisterOptions, VersionFilter, VersionOptions};
 
 const GROUP: &str = "Versions";
@@ -59,7 +60,7 @@ pub(super) static REGISTER: Route = Route::post(
         group: GROUP,
         summary: "Register a schema",
         activity: "registering a schema",
-        success: Success::json("The registered schema.", Object(&REGISTERED)),
+        success: Success::json("The registered schema.", Named(api::RegisterSchemaResponse::NAME)),
     },
 )
 .details("A schema that the subject has already is answered with its version, and nothing is written.")
@@ -90,7 +91,7 @@ async fn register(call: Call) -> Answer {
         ..RegisterOptions::default()
     };
     let registered = call.registry().register(&call.subject(), request, &options).await?;
-    Ok(json(&RegisteredDto::from(&registered))?.about(registered.version, registered.state))
+    Ok(json(&show_registered(&registered))?.about(registered.version, registered.state))
 }
 
 pub(super) static GET: Route = Route::get(
@@ -102,7 +103,7 @@ pub(super) static GET: Route = Route::get(
         group: GROUP,
         summary: "Read a version",
         activity: "reading a version",
-        success: Success::json("The version.", Object(&SCHEMA)),
+        success: Success::json("The version.", Named(api::Schema::NAME)),
     },
 )
 .query(&[&FORMAT, &REFERENCE_FORMAT, &DELETED, &FIND_TAGS, &CREATED_BY])
@@ -113,8 +114,8 @@ async fn get(call: Call) -> Answer {
     let find_tags = call.query.all(&FIND_TAGS).map(str::to_owned).collect();
     let options = VersionOptions { find_tags, ..options(&call) };
     let found = call.registry().version(&call.subject(), call.version()?, &options).await?;
-    let mut shown = SchemaDto::from(&found);
-    shown.created_by = found.created_by.as_deref().filter(|_| call.query.flag(&CREATED_BY));
+    let mut shown = show_version(&found);
+    shown.created_by = found.created_by.as_deref().filter(|_| call.query.flag(&CREATED_BY)).map(Into::into);
     Ok(json(&shown)?.about(found.version, found.state))
 }
 
@@ -211,7 +212,7 @@ pub(super) static TAG: Route = Route::post(
         group: GROUP,
         summary: "Register a copy of a version with other tags, metadata or rules",
         activity: "tagging a version",
-        success: Success::json("The registered copy.", Object(&REGISTERED)),
+        success: Success::json("The registered copy.", Named(api::RegisterSchemaResponse::NAME)),
     },
 )
 .writes()
@@ -240,5 +241,5 @@ async fn tag(call: Call) -> Answer {
     refuse_dry_run(&call)?;
     let request = call.read("tagSchema.request", tags::request)?;
     let registered = call.registry().tag_version(&call.subject(), call.version()?, request).await?;
-    json(&RegisteredDto::from(&registered))
+    json(&show_registered(&registered))
 }

@@ -1,8 +1,9 @@
 //! Snapshots of bodies: the order of members, and which are left out.
 
 use super::*;
+use registrar_api as api;
 use registrar_formats::EntityKind;
-use registrar_model::{Guid, Metadata, Rule, RuleSet, SchemaId, SchemaType};
+use registrar_model::{Guid, Metadata, Reference, Rule, RuleSet, SchemaType};
 
 const GUID: &str = "01010101-0101-0101-0101-010101010101";
 
@@ -66,8 +67,8 @@ fn tagged() -> Vec<TaggedEntity> {
 }
 
 #[track_caller]
-fn check(body: impl Serialize, expected: &str) {
-    assert_eq!(String::from_utf8(crate::dto::write::to_json(&body).unwrap()).unwrap(), expected.replace("GUID", GUID));
+fn check(body: impl serde::Serialize, expected: &str) {
+    assert_eq!(String::from_utf8(api::to_json(&body).unwrap()).unwrap(), expected.replace("GUID", GUID));
 }
 
 const RULE_SET: &str = "{\"domainRules\":[{\"name\":\"r\",\"kind\":\"TRANSFORM\",\"mode\":\"WRITEREAD\",\"type\":\"CEL\",\
@@ -82,11 +83,11 @@ const REFERENCES: &str = "[{\"name\":\"n\",\"subject\":\"s\",\"version\":1}]";
 #[test]
 fn versions() {
     check(
-        SchemaDto::from(&versioned(bare(), None, None)),
+        show_version(&versioned(bare(), None, None)),
         "{\"subject\":\":.c:s\",\"version\":1,\"id\":7,\"guid\":\"GUID\",\"schemaType\":\"AVRO\",\"schema\":\"\\\"größe/<&>\\\"\"}",
     );
     check(
-        SchemaDto::from(&versioned(full(), Some(5), Some(false))),
+        show_version(&versioned(full(), Some(5), Some(false))),
         &format!(
             "{{\"subject\":\":.c:s\",\"version\":1,\"id\":7,\"guid\":\"GUID\",\"schemaType\":\"AVRO\",\"references\":\
              {REFERENCES},\"metadata\":{METADATA},\"schema\":\"\\\"größe/<&>\\\"\",\"ts\":5,\"deleted\":false,\
@@ -98,7 +99,7 @@ fn versions() {
 #[test]
 fn tags_of_a_version() {
     check(
-        SchemaDto::from(&VersionedSchema { tagged: tagged(), ..versioned(bare(), Some(5), None) }),
+        show_version(&VersionedSchema { tagged: tagged(), ..versioned(bare(), Some(5), None) }),
         &format!(
             "{{\"subject\":\":.c:s\",\"version\":1,\"id\":7,\"guid\":\"GUID\",\"schemaType\":\"AVRO\",\"schema\":\
              \"\\\"größe/<&>\\\"\",\"schemaTags\":{TAGS},\"ts\":5}}"
@@ -110,7 +111,7 @@ fn tags_of_a_version() {
 fn empty_metadata_and_rules_are_objects() {
     let content = SchemaContent { metadata: Some(Metadata::default()), rule_set: Some(RuleSet::default()), ..bare() };
     check(
-        SchemaDto::from(&versioned(content, None, None)),
+        show_version(&versioned(content, None, None)),
         "{\"subject\":\":.c:s\",\"version\":1,\"id\":7,\"guid\":\"GUID\",\"schemaType\":\"AVRO\",\"metadata\":{},\
          \"schema\":\"\\\"größe/<&>\\\"\",\"ruleSet\":{}}",
     );
@@ -130,7 +131,7 @@ fn schemas_by_id() {
         tagged: tagged(),
     };
     check(
-        SchemaStringDto::from(&schema),
+        show_by_id(&schema),
         &format!(
             "{{\"subject\":\"s\",\"version\":1,\"guid\":\"GUID\",\"schemaType\":\"AVRO\",\"schema\":\
              \"\\\"größe/<&>\\\"\",\"references\":{REFERENCES},\"metadata\":{METADATA},\"ruleSet\":{RULE_SET},\
@@ -147,10 +148,7 @@ fn schemas_by_id() {
         tagged: Vec::new(),
         ..schema
     };
-    check(
-        SchemaStringDto::from(&by_guid),
-        "{\"guid\":\"GUID\",\"schemaType\":\"AVRO\",\"schema\":\"\\\"größe/<&>\\\"\"}",
-    );
+    check(show_by_id(&by_guid), "{\"guid\":\"GUID\",\"schemaType\":\"AVRO\",\"schema\":\"\\\"größe/<&>\\\"\"}");
 }
 
 #[test]
@@ -167,11 +165,18 @@ fn registrations() {
         warnings: Vec::new(),
     };
     check(
-        RegisteredDto::from(&registered),
+        show_registered(&registered),
         &format!(
             "{{\"id\":7,\"version\":1,\"guid\":\"GUID\",\"schemaType\":\"AVRO\",\"references\":{REFERENCES},\
              \"metadata\":{METADATA},\"ruleSet\":{RULE_SET},\"schema\":\"\\\"größe/<&>\\\"\",\"ts\":5,\
              \"deleted\":false}}"
         ),
     );
+}
+
+#[test]
+fn verdicts() {
+    let verdict = Verdict { is_compatible: true, messages: Vec::new(), advice: None };
+    check(show_verdict(&verdict, false), "{\"is_compatible\":true}");
+    check(show_verdict(&verdict, true), "{\"is_compatible\":true,\"messages\":[]}");
 }
