@@ -1,10 +1,11 @@
 //! Compares answers with the OpenAPI document, and the document with all answers.
 
+use crate::Result;
 use crate::case::{Case, CaseStep};
 use crate::exchange::Request;
+use crate::json_schema::{Schemas, Validators};
 use crate::suite::Answers;
 use crate::transcript::TranscriptLine;
-use crate::{Result, json_schema::Schemas};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -12,6 +13,7 @@ use std::sync::LazyLock;
 /// The document, and the parts of it that the cases have shown.
 struct Document {
     json: Value,
+    validators: Validators,
     members: BTreeSet<String>,
     parameters: BTreeSet<String>,
 }
@@ -54,7 +56,7 @@ pub(crate) fn operation_id(request: &Request) -> Option<&'static str> {
 impl Document {
     fn load() -> Result<Self> {
         let json = serde_json::from_str(registrar_http::DOCUMENT).map_err(|error| error.to_string())?;
-        Ok(Self { json, members: BTreeSet::new(), parameters: BTreeSet::new() })
+        Ok(Self { json, validators: Validators::default(), members: BTreeSet::new(), parameters: BTreeSet::new() })
     }
 
     /// Checks one exchange. Returns whether the document describes the request; the error says what differs.
@@ -87,7 +89,7 @@ impl Document {
             return Ok(true);
         }
         let body: Value = serde_json::from_str(line.body()).map_err(|error| error.to_string())?;
-        self.members.extend(schemas.check(schema, &body)?);
+        self.members.extend(schemas.check(&mut self.validators, schema, &body)?);
         Ok(true)
     }
 

@@ -1,9 +1,15 @@
-//! Checks values against the part of JSON Schema that the OpenAPI document uses. One rule is stricter: an object may
-//! only have members that its type names.
+//! Checks values against the schemas of the OpenAPI document with the crate `jsonschema`, and tells which members they
+//! show. One rule is stricter than the document: an object may only have members that its type names.
 
 use crate::Result;
-use serde_json::Value;
-use std::collections::BTreeSet;
+use jsonschema::Validator;
+use serde_json::{Value, json};
+use std::collections::hash_map::Entry;
+use std::collections::{BTreeSet, HashMap};
+
+/// The compiled schemas by their JSON. Many operations share one.
+#[derive(Default)]
+pub(crate) struct Validators(HashMap<String, Validator>);
 
 /// The schemas of a document.
 pub(crate) struct Schemas<'a>(&'a Value);
@@ -20,45 +26,45 @@ impl<'a> Schemas<'a> {
     }
 
     /// Returns the members that a value shows, as `Type.member`. The error says what does not match.
-    pub(crate) fn check(&self, schema: &'a Value, value: &Value) -> Result<BTreeSet<String>> {
+    pub(crate) fn check(
+        &self,
+        validators: &mut Validators,
+        schema: &'a Value,
+        value: &Value,
+    ) -> Result<BTreeSet<String>> {
+        let validator = match validators.0.entry(schema.to_string()) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(place) => place.insert(self.closed(schema)?),
+        };
+        validator.validate(value).map_err(|error| format!("body{}: {error}", error.instance_path()))?;
         let mut shown = BTreeSet::new();
-        self.fits(schema, value, "body", &mut shown).map(|()| shown)
+        self.members(schema, value, &mut shown);
+        Ok(shown)
     }
 
-    fn fits(&self, schema: &'a Value, value: &Value, at: &str, shown: &mut BTreeSet<String>) -> Result<()> {
+    /// Compiles a schema with the types of the document, each closed to other members.
+    fn closed(&self, schema: &Value) -> Result<Validator> {
+        let mut types = self.0["components"]["schemas"].clone();
+        for named in types.as_object_mut().into_iter().flat_map(|types| types.values_mut()) {
+            named["additionalProperties"] = false.into();
+        }
+        let whole = json!({ "allOf": [schema], "components": { "schemas": types } });
+        jsonschema::draft202012::new(&whole).map_err(|error| format!("the schema does not compile: {error}"))
+    }
+
+    fn members(&self, schema: &'a Value, value: &Value, shown: &mut BTreeSet<String>) {
         let name = schema["$ref"].as_str().and_then(|target| target.rsplit('/').next());
         let schema = self.resolved(schema);
-        for part in schema["allOf"].as_array().into_iter().flatten() {
-            self.fits(part, value, at, shown)?;
+        for part in ["allOf", "anyOf"].iter().filter_map(|keyword| schema[keyword].as_array()).flatten() {
+            self.members(part, value, shown);
         }
-        if let Some(choices) = schema["anyOf"].as_array() {
-            let fits = |choice| self.fits(choice, value, at, &mut BTreeSet::new()).is_ok();
-            let choice = choices.iter().find(|choice| fits(choice)).ok_or_else(|| format!("{at} fits no choice"))?;
-            self.fits(choice, value, at, shown)?;
+        for (key, value) in value.as_object().into_iter().flatten() {
+            let known = schema["properties"].get(key);
+            shown.extend(known.and(name).map(|name| format!("{name}.{key}")));
+            self.members(known.unwrap_or(&schema["additionalProperties"]), value, shown);
         }
-        of_type(schema, value, at)?;
-        in_range(schema, value, at)?;
-        match value {
-            Value::Object(members) => {
-                for required in schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str) {
-                    value.get(required).ok_or_else(|| format!("{at} lacks {required}"))?;
-                }
-                for (key, value) in members {
-                    let at = format!("{at}.{key}");
-                    let known = schema["properties"].get(key);
-                    shown.extend(known.and(name).map(|name| format!("{name}.{key}")));
-                    match known.or_else(|| schema.get("additionalProperties")) {
-                        Some(schema) => self.fits(schema, value, &at, shown)?,
-                        None if schema["type"] == "object" => return Err(format!("{at} is not documented")),
-                        None => {}
-                    }
-                }
-                Ok(())
-            }
-            Value::Array(items) => {
-                items.iter().try_for_each(|item| self.fits(&schema["items"], item, &format!("{at}[]"), shown))
-            }
-            _ => Ok(()),
+        for item in value.as_array().into_iter().flatten() {
+            self.members(&schema["items"], item, shown);
         }
     }
 
@@ -92,42 +98,9 @@ impl<'a> Schemas<'a> {
     }
 }
 
-fn of_type(schema: &Value, value: &Value, at: &str) -> Result<()> {
-    let types: Vec<&str> = match &schema["type"] {
-        Value::String(one) => vec![one],
-        Value::Array(several) => several.iter().filter_map(Value::as_str).collect(),
-        _ => return Ok(()),
-    };
-    let is = |name: &&str| match *name {
-        "string" => value.is_string(),
-        "integer" => value.is_i64() || value.is_u64(),
-        "boolean" => value.is_boolean(),
-        "array" => value.is_array(),
-        "object" => value.is_object(),
-        "null" => value.is_null(),
-        _ => false,
-    };
-    if types.iter().any(is) { Ok(()) } else { Err(format!("{at} is no {}", types.join(" and no "))) }
-}
-
-fn in_range(schema: &Value, value: &Value, at: &str) -> Result<()> {
-    if let Some(choices) = schema["enum"].as_array()
-        && !choices.contains(value)
-    {
-        return Err(format!("{at} is {value}, not one of {}", schema["enum"]));
-    }
-    let number = value.as_i64();
-    let is_within = number.is_none_or(|number| {
-        schema["minimum"].as_i64().is_none_or(|least| number >= least)
-            && schema["maximum"].as_i64().is_none_or(|most| number <= most)
-    });
-    if is_within { Ok(()) } else { Err(format!("{at} is {value}, out of range")) }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     #[test]
     fn values_fit_or_not() {
@@ -143,19 +116,19 @@ mod tests {
             },
         }}}});
         let schema = json!({"allOf": [{"$ref": "#/components/schemas/T"}, {"properties": {"a": {"enum": [1, 2]}}}]});
-        let check = |value: Value| Schemas::new(&document).check(&schema, &value);
+        let check = |value: Value| Schemas::new(&document).check(&mut Validators::default(), &schema, &value);
         let shown = check(json!({"a": 1, "b": null, "c": [{"a": 9}], "d": {"k": true}, "e": null})).unwrap();
         assert_eq!(shown.into_iter().collect::<Vec<_>>(), ["T.a", "T.b", "T.c", "T.d", "T.e"]);
         for (value, expected) in [
-            (json!([]), "body is no object"),
-            (json!({}), "body lacks a"),
-            (json!({"a": 3}), "body.a is 3, not one of [1,2]"),
-            (json!({"a": 1, "b": "y"}), "body.b is \"y\", not one of"),
-            (json!({"a": 1, "c": [{"a": 10}]}), "body.c[].a is 10, out of range"),
-            (json!({"a": 1, "c": [{"a": "1"}]}), "body.c[].a is no integer"),
-            (json!({"a": 1, "d": {"k": 1}}), "body.d.k is no boolean"),
-            (json!({"a": 1, "e": 1}), "body.e fits no choice"),
-            (json!({"a": 1, "f": 1}), "body.f is not documented"),
+            (json!([]), "body: [] is not of type"),
+            (json!({}), "body: \"a\" is a required"),
+            (json!({"a": 3}), "body/a: 3 is not one of"),
+            (json!({"a": 1, "b": "y"}), "body/b: \"y\" is not one of"),
+            (json!({"a": 1, "c": [{"a": 10}]}), "body/c/0/a: 10 is greater"),
+            (json!({"a": 1, "c": [{"a": "1"}]}), "body/c/0/a: \"1\" is not of type"),
+            (json!({"a": 1, "d": {"k": 1}}), "body/d/k: 1 is not of type"),
+            (json!({"a": 1, "e": 1}), "body/e: 1 is not valid"),
+            (json!({"a": 1, "f": 1}), "body: Additional properties are not allowed ('f'"),
         ] {
             let what = check(value).unwrap_err();
             assert!(what.starts_with(expected), "{what}");
