@@ -169,3 +169,13 @@ def test_a_long_form_makes_no_long_page(serve):
     assert (status, web_ui.fault_of(headers, body)) == (422, None)
     assert b"Schema: the text is too long for this page" in body
     assert server.memory()[1] <= web_ui.MAX_MEGABYTES
+
+
+def test_metadata_that_each_version_takes_over_counts_in_a_list(serve):
+    registry = Registry(serve(env={"REGISTRAR_MAX_ANSWER_BYTES": "100000"}))
+    first = growing.avro([], metadata={"properties": {"k": "a" * 30_000}})
+    registry.register("s", first, *(growing.avro(growing.ints(count)) for count in range(1, 6)))
+    assert len(registry.http.get("/schemas?limit=3").json) == 3
+    assert "REGISTRAR_MAX_ANSWER_BYTES" in registry.http.get("/schemas").json["message"]
+    page = registry.http.get("/ui/versions")
+    assert (page.status, b"Next page" in page.body) == (200, True)

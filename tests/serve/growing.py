@@ -107,7 +107,8 @@ SUBJECTS: dict[str, Callable[[], list[Body]]] = {
                                      *({"name": f"f{n}", "type": "E"} for n in range(15_000))], "n." * 490 + "R")],
     "escaped-text": lambda: [json_schema({"description": letter * 2_000_000}) for letter in '"&'],
     "deep-text": lambda: [json_schema({"const": nested(40, [value] * 110_000, lambda inner: [inner])}) for value in (1, 2)],
-    "big-metadata": lambda: [avro(ints(1), metadata={"properties": {f"k{n}": "<&>" * 1000 for n in range(1000)}})],
+    "big-metadata": lambda: [avro(ints(1), metadata={"properties": {f"k{n}": "<&>" * 1000 for n in range(1000)}}),
+                             *(avro(ints(count)) for count in range(2, 30))],
     "many-symbols": lambda: [{"schema": json.dumps({"type": "enum", "name": "E", "symbols": [f"{letter}{n}" for n in range(110_000)]})}
                              for letter in "ab"],
     "long-message": lambda: [protobuf(f"message {'M' * 400} {{ {members(18_000, kind)} }}") for kind in ("int32", "string")],

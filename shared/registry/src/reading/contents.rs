@@ -5,6 +5,7 @@ use crate::{LIGHT_BYTES, Registry, RegistryError};
 use registrar_model::{ContextName, SchemaContent, SchemaId};
 use registrar_store::{StoreError, VersionRow};
 use std::collections::{BTreeSet, HashMap};
+use std::hash::{Hash, Hasher};
 
 /// How many contents are read before their size is checked. They may be large; small ones need no read.
 pub(crate) const AT_A_TIME: usize = 8;
@@ -31,16 +32,17 @@ impl Registry {
         Ok(())
     }
 
-    /// The same, a few rows at a time. It stops with `false` when their texts take more than `left` bytes.
+    /// The same, a few rows at a time. It stops with `false` when the `size` of their contents is more than `left` bytes.
     pub(crate) async fn fill_within<'a>(
         &self,
         rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
         left: &mut usize,
+        size: fn(&SchemaContent) -> usize,
     ) -> Result<bool, RegistryError> {
         let mut rows: Vec<_> = rows.into_iter().collect();
         for group in rows.chunks_mut(AT_A_TIME) {
             self.fill_contents(group.iter_mut().map(|(context, row)| (context.clone(), &mut **row))).await?;
-            let bytes = group.iter().filter_map(|(_, row)| Some(row.content.as_ref()?.text.len())).sum();
+            let bytes = group.iter().filter_map(|(_, row)| row.content.as_ref().map(size)).sum();
             let Some(rest) = left.checked_sub(bytes) else { return Ok(false) };
             *left = rest;
         }
@@ -60,7 +62,7 @@ impl Registry {
             self.fill_contents(group.iter_mut().map(|(context, row)| (context.clone(), &mut **row))).await?;
             for (_, row) in group {
                 found.push(row.content.as_ref().is_some_and(&wanted));
-                row.content.take_if(|content| content.text.len() > LIGHT_BYTES);
+                row.content.take_if(|content| weight(content) > LIGHT_BYTES);
             }
         }
         Ok(found)
@@ -82,6 +84,27 @@ impl Registry {
     pub(crate) async fn with_content(&self, context: &ContextName, mut row: VersionRow) -> Result<VersionRow, Stop> {
         confirm(self.fill_content(context, &mut row).await?)?;
         Ok(row)
+    }
+}
+
+/// Returns the bytes of the text, or about those of metadata, rules and references if they are more. A new version takes over
+/// metadata and rules, so a short request can store a large content.
+pub(super) fn weight(content: &SchemaContent) -> usize {
+    let mut attached = ByteCount(0);
+    (&content.metadata, &content.rule_set, &content.references).hash(&mut attached);
+    content.text.len().max(attached.0)
+}
+
+/// Hashing visits every member of a value, and copies none.
+struct ByteCount(usize);
+
+impl Hasher for ByteCount {
+    fn write(&mut self, bytes: &[u8]) {
+        self.0 += bytes.len();
+    }
+
+    fn finish(&self) -> u64 {
+        self.0 as u64
     }
 }
 

@@ -5,7 +5,7 @@
 
 use crate::json::metered::step;
 use regex_automata::util::look::{Look, LookMatcher};
-use regex_syntax::hir::{Class, ClassUnicode, ClassUnicodeRange, Hir, HirKind, Repetition};
+use regex_syntax::hir::{Class, ClassUnicode, Hir, HirKind, Repetition};
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -153,7 +153,7 @@ impl Builder {
             Class::Unicode(letters) => letters.clone(),
             Class::Bytes(ascii) => ascii.to_unicode_class()?,
         });
-        self.spend(2 * size_of::<ClassUnicode>() + letters.ranges().len() * size_of::<ClassUnicodeRange>())?;
+        self.spend(2 * size_of::<ClassUnicode>() + size_of_val(letters.ranges()))?;
         self.classes.insert(class, Arc::clone(&letters));
         Some(letters)
     }
