@@ -5,6 +5,7 @@
 
 mod answer;
 mod bodies;
+mod features;
 pub mod mutations;
 mod nothing;
 mod router;
@@ -13,6 +14,7 @@ mod spelling;
 mod table;
 
 pub use bodies::bodies;
+pub use features::{content_rules, messages, pages, search};
 pub use router::router;
 pub use sequences::sequences;
 pub use table::table;
@@ -21,8 +23,16 @@ pub use table::table;
 pub type FuzzTarget = (&'static str, fn(&[u8]));
 
 /// The targets of the server.
-pub const OF_THE_SERVER: [FuzzTarget; 4] =
-    [("router", router), ("bodies", bodies), ("sequences", sequences), ("table", table)];
+pub const OF_THE_SERVER: [FuzzTarget; 8] = [
+    ("router", router),
+    ("bodies", bodies),
+    ("sequences", sequences),
+    ("table", table),
+    ("pages", pages),
+    ("messages", messages),
+    ("content_rules", content_rules),
+    ("search", search),
+];
 
 /// All targets.
 pub fn targets() -> Vec<FuzzTarget> {
