@@ -164,6 +164,7 @@ def sensitive_metadata():
             checks.true("'2026-01'" in refused.json["message"], "without the key: says which: %s" % refused.json["message"])
             server.stop()
         one_line("no key file", [*ANY, "--data", data, "--key-file", os.path.join(work, "none")])
+        os.chmod(keys, 0o600)
         Path(keys).write_text("2026-01\n")
         one_line("a bad key file", [*ANY, "--data", data, "--key-file", keys])
 
