@@ -127,6 +127,15 @@ impl Schema {
         }
     }
 
+    /// Whether [`validate`](Self::validate) refuses the schema only by rules that an earlier release did not have. That release
+    /// may have stored it, so every other operation works with it (json-validity.md, Stored texts).
+    pub fn is_only_tolerated(&self, strict: bool) -> bool {
+        match self {
+            Self::Json(schema) => schema.is_only_tolerated(strict),
+            Self::Avro(_) | Self::Protobuf(_) => false,
+        }
+    }
+
     /// Checks only that the schema has no reference that would have to be fetched over the network.
     ///
     /// # Errors
@@ -138,7 +147,7 @@ impl Schema {
         }
     }
 
-    /// The text in another format (`format=`, any case); the stored text if the format is not known (§6.11).
+    /// The text in another format (`format=`, any case); the stored text if the format is not known (rest-api.md §6.11).
     pub fn formatted(&self, format: &str) -> String {
         match self {
             Self::Avro(schema) if format.eq_ignore_ascii_case("resolved") => schema.resolved(),

@@ -4,6 +4,7 @@ mod example;
 mod expansion;
 mod metered;
 mod pattern;
+mod spelling;
 
 use crate::error::{CodecError, Result};
 use crate::limits::{Tally, check_length, children, on_deep_stack, schema_json};
@@ -105,6 +106,7 @@ impl Drop for JsonCodec {
 /// Reads a schema. A `$schema` that names no draft is left out, since the library would fetch it.
 fn document(text: &str) -> Result<Value> {
     let mut schema = schema_json(text)?;
+    spelling::standardize(&mut schema);
     if Draft::Draft7.detect(&schema) == Draft::Unknown
         && let Some(members) = schema.as_object_mut()
     {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::draft::Draft;
 use super::location::{SchemaLocation, base_within};
 use super::read::Reader;
+use super::tolerance::Tolerance;
 use super::uri;
 use crate::SchemaError;
 use crate::json_text::{JsonKind, Value};
@@ -27,6 +28,12 @@ const SCHEMAS: [&str; 11] = [
     "unevaluatedItems",
     "unevaluatedProperties",
 ];
+
+/// Further keywords that a tolerant reading searches like those of `LISTS`.
+const MORE_LISTS: [&str; 3] = ["definitions", "dependentSchemas", "prefixItems"];
+
+/// Further keywords that it searches like those of `SCHEMAS`.
+const MORE_SCHEMAS: [&str; 2] = ["additionalItems", "dependencies"];
 
 /// Schemas by URI. Two schemas cannot have the same one.
 #[derive(Default)]
@@ -65,7 +72,7 @@ impl Anchors {
         while let Some(place) = stack.pop() {
             let value = place.value;
             let at = |what: String| reader.error(value, &what);
-            let base = base_within(Draft::Draft2019On, &place.around, value).map_err(at)?;
+            let base = base_within(Draft::Draft2019On, Tolerance::Strict, &place.around, value).map_err(at)?;
             let location = SchemaLocation { document, value: value.id(), base: Arc::clone(&base) };
             if value.id() == root.id() {
                 self.claim(uri, &location, false).map_err(at)?;
@@ -89,6 +96,28 @@ impl Anchors {
             self.unread.push(location);
         }
         Ok(())
+    }
+
+    /// As [`Self::read`], but only schemas are searched, and of several with one URI the first counts. `name` is that of the
+    /// reference to the document.
+    pub(super) fn read_tolerantly(&mut self, top: &SchemaLocation, root: Value<'_>, name: &str) {
+        let mut add = |uri: &str, location: &SchemaLocation| {
+            self.places.entry(without_empty_fragment(uri).to_owned()).or_insert_with(|| location.clone());
+        };
+        add(&top.base, top);
+        add(name, top);
+        let mut stack = vec![(root, Arc::clone(&top.base))];
+        while let Some((value, around)) = stack.pop() {
+            let base = base_within(Draft::Draft2019On, Tolerance::Tolerant, &around, value).unwrap_or(around);
+            let location = SchemaLocation { document: top.document, value: value.id(), base };
+            if value.get("$id").is_some() {
+                add(&location.base, &location);
+            }
+            for anchor in ["$anchor", "$dynamicAnchor"].into_iter().filter_map(|keyword| value.get(keyword)?.as_str()) {
+                add(&format!("{}#{anchor}", uri::split_fragment(&location.base).0), &location);
+            }
+            stack.extend(subschemas(value).map(|schema| (schema, Arc::clone(&location.base))));
+        }
     }
 
     /// Adds the URIs that an object gives itself.
@@ -128,6 +157,16 @@ fn members(value: Value<'_>) -> impl Iterator<Item = (&str, Value<'_>)> {
     let items = value.items().map(|item| ("", item));
     items.chain(value.members()).filter(|(key, value)| {
         matches!(value.kind(), JsonKind::Object | JsonKind::Array) && !matches!(*key, "enum" | "const")
+    })
+}
+
+/// The values directly below a schema that a tolerant reading searches.
+fn subschemas(schema: Value<'_>) -> impl Iterator<Item = Value<'_>> {
+    schema.members().flat_map(|(key, value)| {
+        let is_list = LISTS.contains(&key) || MORE_LISTS.contains(&key);
+        let is_schema = (SCHEMAS.contains(&key) && key != "default") || MORE_SCHEMAS.contains(&key);
+        let named = value.members().map(|(_, schema)| schema).take_while(move |_| is_list);
+        named.chain(value.items().take_while(move |_| is_list || is_schema)).chain(is_schema.then_some(value))
     })
 }
 

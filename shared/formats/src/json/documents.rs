@@ -8,6 +8,7 @@ use super::draft::Draft;
 use super::ids::{self, LocationsById};
 use super::location::{SchemaLocation, base_within};
 use super::read::Reader;
+use super::tolerance::Tolerance;
 use super::{text, uri};
 use crate::json_text::{Json, JsonKind, Value};
 use crate::{NamedText, SchemaError};
@@ -16,6 +17,7 @@ use crate::{NamedText, SchemaError};
 const INDEXED: usize = 32;
 
 pub(super) struct Documents<'a> {
+    pub(super) tolerance: Tolerance,
     list: Vec<Document>,
     /// References by name that are not read yet; each is read when it is first used.
     waiting: HashMap<String, &'a NamedText>,
@@ -38,9 +40,14 @@ struct Document {
 
 impl<'a> Documents<'a> {
     /// The documents of the schema `root`, which may refer to `references` by their names.
-    pub(super) fn new(draft: Draft, root: Arc<Json>, references: &'a [NamedText]) -> Result<Self, SchemaError> {
+    pub(super) fn new(
+        draft: Draft,
+        tolerance: Tolerance,
+        root: Arc<Json>,
+        references: &'a [NamedText],
+    ) -> Result<Self, SchemaError> {
         let uri = own_uri(draft, &root)?;
-        let mut documents = Self::empty();
+        let mut documents = Self::empty(tolerance);
         for reference in references {
             documents.announce(draft, &uri, reference)?;
         }
@@ -49,12 +56,12 @@ impl<'a> Documents<'a> {
     }
 
     /// The documents of a part of a schema, in which references are not followed.
-    pub(super) fn of_part(draft: Draft, root: Arc<Json>) -> Self {
-        Self { list: vec![Document::new(root, "", draft, "".into())], ..Self::empty() }
+    pub(super) fn of_part(draft: Draft, tolerance: Tolerance, root: Arc<Json>) -> Self {
+        Self { list: vec![Document::new(root, "", draft, "".into())], ..Self::empty(tolerance) }
     }
 
-    fn empty() -> Self {
-        Self { list: Vec::new(), waiting: HashMap::new(), read: HashMap::new(), anchors: Anchors::default() }
+    fn empty(tolerance: Tolerance) -> Self {
+        Self { tolerance, list: Vec::new(), waiting: HashMap::new(), read: HashMap::new(), anchors: Anchors::default() }
     }
 
     /// Adds a reference under all names by which it can be used.
@@ -80,10 +87,16 @@ impl<'a> Documents<'a> {
 
     fn add(&mut self, document: Document) -> Result<usize, SchemaError> {
         let number = self.list.len();
-        if document.draft == Draft::Draft2019On {
-            self.anchors.read(number, &document.reader(), &document.uri)?;
-        }
         self.list.push(document);
+        let document = &self.list[number];
+        match (document.draft, self.tolerance) {
+            (Draft::Draft2019On, Tolerance::Strict) => self.anchors.read(number, &document.reader(), &document.uri)?,
+            (Draft::Draft2019On, Tolerance::Tolerant) => {
+                let top = self.top(number)?;
+                self.anchors.read_tolerantly(&top, document.json.root(), &document.name);
+            }
+            _ => {}
+        }
         Ok(number)
     }
 
@@ -107,7 +120,12 @@ impl<'a> Documents<'a> {
     pub(super) fn top(&self, document: usize) -> Result<SchemaLocation, SchemaError> {
         let entry = &self.list[document];
         let root = entry.json.root();
-        let base = base_within(entry.draft, &entry.uri, root).map_err(|what| entry.reader().error(root, &what))?;
+        if self.tolerance == Tolerance::Tolerant && document > 0 && entry.draft != Draft::Draft2019On {
+            // The name of the reference counts, and not the id within.
+            return Ok(SchemaLocation { document, value: root.id(), base: Arc::clone(&entry.uri) });
+        }
+        let base = base_within(entry.draft, self.tolerance, &entry.uri, root)
+            .map_err(|what| entry.reader().error(root, &what))?;
         Ok(SchemaLocation { document, value: root.id(), base })
     }
 
@@ -127,7 +145,7 @@ impl<'a> Documents<'a> {
         let name = &reference.name;
         let json = text::read(&reference.text).map_err(|error| in_reference(name, &error))?;
         text::check_root(&json).map_err(|error| in_reference(name, &error))?;
-        let draft = from.of_referenced(json.root());
+        let draft = if self.tolerance == Tolerance::Strict { from.of_referenced(json.root()) } else { Ok(from) };
         let draft = draft.map_err(|what| SchemaError::new(format!("{name}#/$schema: {what}")))?;
         let document = self.add(Document::new(Arc::new(json), name, draft, uri.into()))?;
         self.read.insert(uri.to_owned(), document);
@@ -139,7 +157,7 @@ impl<'a> Documents<'a> {
         let entry = &mut self.list[document];
         let ids = match entry.ids.take() {
             Some(ids) => ids,
-            None => ids::of_document(entry.draft, &entry.reader(), &entry.uri)?,
+            None => ids::within(entry.draft, self.tolerance, &entry.reader(), entry.json.root(), &entry.uri)?,
         };
         let found = ids.get(id).cloned();
         entry.ids = Some(ids);
@@ -188,7 +206,8 @@ impl<'a> Documents<'a> {
             };
             in_defs = value.id() == json.root().id() && step == "$defs";
             value = next;
-            base = base_within(entry.draft, &base, value).map_err(|what| entry.reader().error(value, &what))?;
+            base = base_within(entry.draft, self.tolerance, &base, value)
+                .map_err(|what| entry.reader().error(value, &what))?;
         }
         Ok(SchemaLocation { document: from.document, value: value.id(), base })
     }

@@ -1,7 +1,8 @@
 //! The draft whose keywords apply. Only `$schema` at the top of a document decides (json-diff-rules.md §0).
 
+use super::tolerance::Tolerance;
 use crate::SchemaError;
-use crate::json_text::Value;
+use crate::json_text::{JsonKind, Value};
 
 /// A draft: it decides the keywords, and which of the two models is built.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,7 +17,10 @@ pub(super) enum Draft {
 
 impl Draft {
     /// The draft of a schema.
-    pub(super) fn of(root: Value<'_>) -> Result<Self, SchemaError> {
+    pub(super) fn of(root: Value<'_>, tolerance: Tolerance) -> Result<Self, SchemaError> {
+        if tolerance == Tolerance::Tolerant && root.get("$schema").is_some_and(names_no_draft_exactly) {
+            return Ok(Self::Draft7);
+        }
         let named = named(root).map_err(|what| SchemaError::new(format!("#/$schema: {what}")))?;
         Ok(named.and_then(Self::from_uri).unwrap_or(Self::Draft7))
     }
@@ -85,4 +89,10 @@ fn named(root: Value<'_>) -> Result<Option<&str>, String> {
 
 fn without_scheme(uri: &str) -> Option<&str> {
     uri.strip_prefix("http://").or_else(|| uri.strip_prefix("https://"))
+}
+
+/// Whether `$schema` is null, or a text other than the URI of a meta-schema with nothing after it.
+fn names_no_draft_exactly(uri: Value<'_>) -> bool {
+    let Some(uri) = uri.as_str() else { return uri.kind() == JsonKind::Null };
+    !Draft::is_known(uri) && without_scheme(uri.strip_suffix('#').unwrap_or(uri)) != Some("json-schema.org/schema")
 }

@@ -281,7 +281,7 @@ impl Builder<'_, '_> {
             rules.patterns.push((name.to_owned(), self.loader.child(self.place, value)?));
         }
         for (name, value) in fields.members("dependencies")? {
-            if self.place.draft == Draft::Draft4 && value.kind() == JsonKind::Bool {
+            if self.place.draft == Draft::Draft4 && value.kind() == JsonKind::Bool && self.place.is_strict() {
                 return Err(fields.reader.expected(value, "an array or an object"));
             }
             if value.kind() != JsonKind::Array {

@@ -18,7 +18,9 @@ use crate::json_text::{JsonKind, Value};
 pub(super) fn build(loader: &mut Loader<'_>, id: NodeId, place: &NodePlace) -> Result<Node, SchemaError> {
     let fields = place.fields();
     let notes = read_notes(fields)?;
-    fields.text("$dynamicAnchor")?;
+    if place.is_strict() {
+        fields.text("$dynamicAnchor")?;
+    }
     read_definitions(loader, id, place)?;
     let mut builder = Builder { loader, place, fields };
     let mut merged = MergedKeywords::Nothing;

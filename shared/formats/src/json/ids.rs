@@ -6,23 +6,21 @@ use std::sync::Arc;
 use super::draft::Draft;
 use super::location::base_within;
 use super::read::Reader;
+use super::tolerance::Tolerance;
 use crate::SchemaError;
 use crate::json_text::{JsonKind, Value};
 
 /// Places by the text of their ids, with their base URIs.
 pub(super) type LocationsById = HashMap<String, (u32, Arc<str>)>;
 
-/// All places of a document that have an id, also in values that are no schemas; the first one of several with one id.
+/// All places in a part of a document that have an id, also in values that are no schemas; the first one of several with one id.
+/// The part has the base URI `around`.
 ///
 /// An id that is no URI is an error wherever it is, but only if there is a reference in the schema: without one, nothing
 /// looks for ids.
-pub(super) fn of_document(draft: Draft, reader: &Reader<'_>, uri: &Arc<str>) -> Result<LocationsById, SchemaError> {
-    within(draft, reader, reader.json.root(), uri)
-}
-
-/// The same for a part of a document, which has the base URI `around`.
 pub(super) fn within(
     draft: Draft,
+    tolerance: Tolerance,
     reader: &Reader<'_>,
     top: Value<'_>,
     around: &Arc<str>,
@@ -30,7 +28,7 @@ pub(super) fn within(
     let mut found = LocationsById::new();
     let mut stack = vec![(top, Arc::clone(around))];
     while let Some((value, around)) = stack.pop() {
-        let base = base_within(draft, &around, value).map_err(|what| reader.error(value, &what))?;
+        let base = base_within(draft, tolerance, &around, value).map_err(|what| reader.error(value, &what))?;
         if let Some(id) = value.get(draft.id_keyword()).and_then(Value::as_str) {
             found.entry(id.to_owned()).or_insert_with(|| (value.id(), Arc::clone(&base)));
         }

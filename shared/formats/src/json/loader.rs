@@ -10,6 +10,7 @@ use super::location::{SchemaLocation, base_within};
 use super::model::{Graph, Node, NodeId, Reference, Rest, SchemaKind, SchemaSource};
 use super::read::{Fields, Reader};
 use super::references::{self, ReferenceTarget};
+use super::tolerance::Tolerance;
 use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, Value};
 
@@ -51,6 +52,7 @@ type Key = (usize, u32, usize, Owner);
 pub(super) struct NodePlace {
     /// The draft of the document.
     pub(super) draft: Draft,
+    tolerance: Tolerance,
     location: SchemaLocation,
     owner: Owner,
     json: Arc<Json>,
@@ -61,6 +63,11 @@ impl NodePlace {
     /// The keywords at this place.
     pub(super) fn fields(&self) -> Fields<'_> {
         Fields { reader: self.reader(), source: self.json.value(self.location.value) }
+    }
+
+    /// Whether the rules for new schemas apply.
+    pub(super) fn is_strict(&self) -> bool {
+        self.tolerance == Tolerance::Strict
     }
 
     /// Whether the schema contains this place or leads to it.
@@ -85,12 +92,13 @@ impl NodePlace {
 
     /// The same for all objects in a value.
     pub(super) fn check_ids_below(&self, value: Value<'_>) -> Result<(), SchemaError> {
-        ids::within(self.draft, &self.reader(), value, &self.location.base).map(|_| ())
+        ids::within(self.draft, self.tolerance, &self.reader(), value, &self.location.base).map(|_| ())
     }
 
     /// The base URI of references within `value`.
     fn base_within(&self, value: Value<'_>) -> Result<Arc<str>, SchemaError> {
-        base_within(self.draft, &self.location.base, value).map_err(|what| self.reader().error(value, &what))
+        base_within(self.draft, self.tolerance, &self.location.base, value)
+            .map_err(|what| self.reader().error(value, &what))
     }
 
     fn reader(&self) -> Reader<'_> {
@@ -139,7 +147,7 @@ impl<'a> Loader<'a> {
         };
         let (json, name) = (self.documents.json(location.document), self.documents.name(location.document));
         let draft = self.documents.draft(location.document);
-        Ok(Some((id, NodePlace { draft, location, owner, json, name })))
+        Ok(Some((id, NodePlace { draft, tolerance: self.documents.tolerance, location, owner, json, name })))
     }
 
     /// Puts the node that was built for a place in its graph.
@@ -156,7 +164,7 @@ impl<'a> Loader<'a> {
     /// The node of the schema `value` in the document of `place`.
     pub(super) fn child(&mut self, place: &NodePlace, value: Value<'_>) -> Result<NodeId, SchemaError> {
         let base = place.base_within(value)?;
-        if place.draft == Draft::Draft2019On {
+        if place.draft == Draft::Draft2019On && place.is_strict() {
             self.check_meta_schema(place, value)?;
         }
         self.at(SchemaLocation { document: place.location.document, value: value.id(), base }, place.owner)

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::draft::Draft;
+use super::tolerance::Tolerance;
 use super::uri;
 use crate::json_text::Value;
 
@@ -15,10 +16,20 @@ pub(super) struct SchemaLocation {
 }
 
 /// The base URI of references within `value`; the error is the problem with its id. An id that is no text changes nothing.
-pub(super) fn base_within(draft: Draft, around: &Arc<str>, value: Value<'_>) -> Result<Arc<str>, String> {
+pub(super) fn base_within(
+    draft: Draft,
+    tolerance: Tolerance,
+    around: &Arc<str>,
+    value: Value<'_>,
+) -> Result<Arc<str>, String> {
     let Some(id) = value.get(draft.id_keyword()).and_then(Value::as_str) else {
         return Ok(Arc::clone(around));
     };
+    if tolerance == Tolerance::Tolerant {
+        // An id changes nothing if the base ends with it already, or if it is no URI.
+        let resolved = uri::resolve_checked(around, id).ok().filter(|_| !around.ends_with(id));
+        return Ok(resolved.map_or_else(|| Arc::clone(around), Arc::from));
+    }
     if draft != Draft::Draft2019On {
         return uri::resolve_checked(around, id).map(Arc::from);
     }

@@ -38,6 +38,7 @@ mod schema;
 mod subschemas;
 mod tags;
 mod text;
+mod tolerance;
 mod uri;
 
 pub use checker::MAX_PAIRS;

@@ -7,24 +7,27 @@ use super::draft::Draft;
 use super::loader::Loader;
 use super::location::SchemaLocation;
 use super::model::{Graph, Node, SchemaKind};
+use super::tolerance::Tolerance;
 use super::{draft_04_to_07, draft_2019_on, post_process};
 use crate::json_text::Json;
 use crate::{NamedText, SchemaError};
 
 /// Builds the model of the schema `json`, which may refer to `references`.
-pub(super) fn load(json: &Arc<Json>, references: &[NamedText]) -> Result<Graph, SchemaError> {
-    let draft = Draft::of(json.root())?;
-    let documents = Documents::new(draft, Arc::clone(json), references)?;
+pub(super) fn load(json: &Arc<Json>, references: &[NamedText], tolerance: Tolerance) -> Result<Graph, SchemaError> {
+    let draft = Draft::of(json.root(), tolerance)?;
+    let documents = Documents::new(draft, tolerance, Arc::clone(json), references)?;
     let top = documents.top(0)?;
     build(Loader::new(documents, true), draft, top)
 }
 
 /// Builds the model of a part of a schema as if it were one of its own, without following its references.
 pub(super) fn load_part(json: &Arc<Json>, value: u32) -> Result<Graph, SchemaError> {
-    let draft = Draft::of(json.value(value))?;
-    let documents = Documents::of_part(draft, Arc::clone(json));
-    let top = SchemaLocation { document: 0, value, base: "".into() };
-    build(Loader::new(documents, false), draft, top)
+    let load = |tolerance| {
+        let draft = Draft::of(json.value(value), tolerance)?;
+        let documents = Documents::of_part(draft, tolerance, Arc::clone(json));
+        build(Loader::new(documents, false), draft, SchemaLocation { document: 0, value, base: "".into() })
+    };
+    load(Tolerance::Strict).or_else(|_| load(Tolerance::Tolerant))
 }
 
 /// Builds the nodes of a schema, and of all that it leads to.

@@ -3,6 +3,7 @@
 use super::documents::Documents;
 use super::draft::Draft;
 use super::location::{SchemaLocation, base_within};
+use super::tolerance::Tolerance;
 use super::uri;
 use crate::SchemaError;
 
@@ -20,7 +21,11 @@ pub(super) fn find(
     reference: &str,
 ) -> Result<ReferenceTarget, SchemaError> {
     let draft = documents.draft(from.document);
-    let find = if draft == Draft::Draft2019On { find_modern } else { find_classic };
+    let find = match (draft, documents.tolerance) {
+        (Draft::Draft2019On, Tolerance::Strict) => find_modern,
+        (Draft::Draft2019On, Tolerance::Tolerant) => find_modern_tolerantly,
+        _ => find_classic,
+    };
     let found = find(documents, from, reference)?;
     if let Some(place) = found.place {
         return Ok(ReferenceTarget::Place(place));
@@ -42,8 +47,13 @@ struct Found {
     place: Option<SchemaLocation>,
 }
 
-/// The older drafts: an id that is the full URI comes first. The schema itself has no name but its id.
+/// The older drafts: an id that is the full URI comes first.
 fn find_classic(documents: &mut Documents<'_>, from: &SchemaLocation, reference: &str) -> Result<Found, SchemaError> {
+    let (draft, tolerance) = (documents.draft(from.document), documents.tolerance);
+    if tolerance == Tolerance::Tolerant && reference.starts_with('#') {
+        // A pointer with characters that a URI cannot have is followed, too.
+        return Ok(Found { uri: reference.to_owned(), place: Some(in_document(documents, from.document, reference)?) });
+    }
     let full = uri::resolve_checked(&from.base, reference).map_err(SchemaError::new)?;
     if let Some(place) = documents.by_id(from.document, &full)? {
         return Ok(Found { uri: full, place: Some(place) });
@@ -53,16 +63,31 @@ fn find_classic(documents: &mut Documents<'_>, from: &SchemaLocation, reference:
         return Ok(Found { uri: full, place: Some(place) });
     }
     let (name, fragment) = uri::split_fragment(&full);
-    let Some(document) = documents.by_uri(name, documents.draft(from.document))? else {
-        return Ok(Found { uri: full, place: None });
-    };
     let fragment = fragment.map(|fragment| format!("#{fragment}")).unwrap_or_default();
-    let place = in_document(documents, document, &fragment)?;
-    // The ids around the target do not count if the reference comes from another document.
-    let json = documents.json(document);
-    let base = base_within(documents.draft(document), &name.into(), json.value(place.value));
-    let base = base.map_err(SchemaError::new)?;
-    Ok(Found { place: Some(SchemaLocation { base, ..place }), uri: full })
+    let Some(document) = documents.by_uri(name, draft)? else {
+        let own = if reference.is_empty() { None } else { by_own_id(documents, from.document, name)? };
+        let place = own.map(|document| in_document(documents, document, &fragment)).transpose()?;
+        return Ok(Found { uri: full, place });
+    };
+    let mut place = in_document(documents, document, &fragment)?;
+    if tolerance == Tolerance::Strict {
+        // The ids around the target do not count if the reference comes from another document.
+        let json = documents.json(document);
+        let base = base_within(documents.draft(document), tolerance, &name.into(), json.value(place.value));
+        place.base = base.map_err(SchemaError::new)?;
+    }
+    Ok(Found { place: Some(place), uri: full })
+}
+
+/// Older drafts: the document `from`, or the schema itself, if its own id is `name`. The reference implementation would fetch it.
+fn by_own_id(documents: &Documents<'_>, from: usize, name: &str) -> Result<Option<usize>, SchemaError> {
+    for document in [from, 0] {
+        let is_own = uri::split_fragment(&documents.top(document)?.base).0 == name;
+        if is_own && !documents.draft(from).knows_meta_schema(name) {
+            return Ok(Some(document));
+        }
+    }
+    Ok(None)
 }
 
 /// Older drafts: an id, or a pointer. The text before the first `/` is ignored, so that `#foo` is the whole document.
@@ -102,13 +127,62 @@ fn find_uri(documents: &mut Documents<'_>, full: &str) -> Result<Option<SchemaLo
     let Some(around) = documents.by_anchor(name) else {
         return Ok(None);
     };
-    let fragment = fragment.unwrap_or_default();
+    // As in the reference implementation, what the target refers to is seen from the id as it is written.
+    let base = documents.written_uri(&around)?;
+    follow_pointer(documents, SchemaLocation { base, ..around }, fragment.unwrap_or_default()).map(Some)
+}
+
+/// The newer drafts, read tolerantly: first the document is found, then the fragment within it.
+fn find_modern_tolerantly(
+    documents: &mut Documents<'_>,
+    from: &SchemaLocation,
+    reference: &str,
+) -> Result<Found, SchemaError> {
+    let (written, fragment) = uri::split_fragment(reference);
+    let name = match written {
+        "" => uri::split_fragment(&from.base).0.to_owned(),
+        _ => uri::resolve_checked(&from.base, written).map_err(SchemaError::new)?,
+    };
+    let top = match written {
+        _ if reference.is_empty() => None,
+        "" => Some(documents.by_anchor(&name).map_or_else(|| documents.top(from.document), Ok)?),
+        _ => find_document(documents, written, &name)?,
+    };
+    let Some(fragment) = fragment.filter(|fragment| !fragment.is_empty()) else {
+        return Ok(Found { uri: name, place: top });
+    };
+    let place = top.map(|top| {
+        let anchor = documents.by_anchor(&format!("{}#{fragment}", uri::split_fragment(&top.base).0));
+        anchor.map_or_else(|| follow_pointer(documents, top, fragment), Ok)
+    });
+    Ok(Found { uri: format!("{name}#{fragment}"), place: place.transpose()? })
+}
+
+/// A reference by the name as it is `written`, else the schema or the reference with the URI `full`.
+fn find_document(
+    documents: &mut Documents<'_>,
+    written: &str,
+    full: &str,
+) -> Result<Option<SchemaLocation>, SchemaError> {
+    if let Some(document) = documents.by_uri(written, Draft::Draft2019On)? {
+        return documents.top(document).map(Some);
+    }
+    if let Some(found) = documents.by_anchor(full) {
+        return Ok(Some(found));
+    }
+    documents.by_uri(full, Draft::Draft2019On)?.map(|document| documents.top(document)).transpose()
+}
+
+/// Newer drafts: the place that a fragment names which is no anchor.
+fn follow_pointer(
+    documents: &mut Documents<'_>,
+    from: SchemaLocation,
+    fragment: &str,
+) -> Result<SchemaLocation, SchemaError> {
     let Some(pointer) = fragment.strip_prefix('/') else {
         return Err(SchemaError::new(format!("neither an anchor nor a pointer: #{fragment}")));
     };
-    // As in the reference implementation, what the target refers to is seen from the id as it is written.
-    let base = documents.written_uri(&around)?;
-    documents.walk(SchemaLocation { base, ..around }, pointer.split('/')).map(Some)
+    documents.walk(from, pointer.split('/'))
 }
 
 /// The error for a document that would have to be fetched.

@@ -6,6 +6,7 @@ use registrar_model::Policy;
 
 use super::checker::Wanted;
 use super::model::{Graph, SchemaKind};
+use super::tolerance::Tolerance;
 use super::{advice, compat, normalize, parse, tags, text};
 use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
@@ -26,7 +27,42 @@ struct Inner {
     references: Arc<[NamedText]>,
     strictness: Strictness,
     /// Built when first needed: an imported schema may be invalid, and is served nevertheless.
-    graph: OnceLock<Result<Graph, SchemaError>>,
+    model: OnceLock<Model>,
+}
+
+#[derive(Debug)]
+struct Model {
+    graph: Result<Graph, SchemaError>,
+    /// Why the rules for new schemas refuse the text.
+    objection: Option<SchemaError>,
+}
+
+impl Model {
+    /// Reads by the rules for new schemas, and tolerantly if they refuse the text.
+    fn of(json: &Arc<Json>, references: &[NamedText]) -> Self {
+        let objection = match load(json, references, Tolerance::Strict) {
+            Ok(graph) => return Self { graph: Ok(graph), objection: None },
+            Err(objection) => objection,
+        };
+        // An import is refused for a remote reference only if both readings find one.
+        let told = |error| if is_remote(&objection) && !is_remote(&error) { error } else { objection.clone() };
+        let graph = load(json, references, Tolerance::Tolerant).map_err(told);
+        let is_excused = graph.is_ok() && is_about_tolerated_reference(&objection, references);
+        Self { graph, objection: (!is_excused).then_some(objection) }
+    }
+}
+
+fn load(json: &Arc<Json>, references: &[NamedText], tolerance: Tolerance) -> Result<Graph, SchemaError> {
+    text::check_root(json).and_then(|()| parse::load(json, references, tolerance))
+}
+
+/// Whether an error lies in a referenced text that is only tolerated by itself. That text is stored, so it may be referred to.
+fn is_about_tolerated_reference(error: &SchemaError, references: &[NamedText]) -> bool {
+    let named = references.iter().filter(|other| error.message().contains(&format!("{}#", other.name)));
+    let Some(other) = named.max_by_key(|other| other.name.len()) else { return false };
+    text::read(&other.text).map(Arc::new).is_ok_and(|json| {
+        load(&json, references, Tolerance::Strict).is_err() && load(&json, references, Tolerance::Tolerant).is_ok()
+    })
 }
 
 impl JsonSchema {
@@ -36,14 +72,14 @@ impl JsonSchema {
     pub(crate) fn parse(text: &str, references: Arc<[NamedText]>, strictness: Strictness) -> Result<Self, SchemaError> {
         let schema = Self::of(text::read(text)?, references, strictness);
         if strictness == Strictness::New {
-            schema.graph()?;
+            schema.validate(false)?;
         }
         Ok(schema)
     }
 
     fn of(json: Json, references: Arc<[NamedText]>, strictness: Strictness) -> Self {
         let text = text::print(&json);
-        let inner = Inner { json: Arc::new(json), text, references, strictness, graph: OnceLock::new() };
+        let inner = Inner { json: Arc::new(json), text, references, strictness, model: OnceLock::new() };
         Self { inner: Arc::new(inner) }
     }
 
@@ -74,9 +110,18 @@ impl JsonSchema {
         properties.into_iter().flat_map(Value::members).map(|(name, _)| name.to_owned()).collect()
     }
 
-    /// Checks that the model can be built and, if `strict`, that no property of an object at the top has a reserved
+    /// Checks that the model can be built by the rules for new schemas and, if `strict`, that no property of an object at the top has a reserved
     /// name.
     pub fn validate(&self, strict: bool) -> Result<(), SchemaError> {
+        self.model().objection.clone().map_or_else(|| self.validate_tolerantly(strict), Err)
+    }
+
+    /// Whether [`Self::validate`] refuses the schema only by rules that an earlier release did not have.
+    pub(crate) fn is_only_tolerated(&self, strict: bool) -> bool {
+        self.model().objection.is_some() && self.validate_tolerantly(strict).is_ok()
+    }
+
+    fn validate_tolerantly(&self, strict: bool) -> Result<(), SchemaError> {
         let graph = self.graph()?;
         let SchemaKind::Object(rules) = graph.kind(graph.root) else {
             return Ok(());
@@ -182,9 +227,12 @@ impl JsonSchema {
     }
 
     fn graph(&self) -> Result<&Graph, SchemaError> {
-        let Inner { json, references, graph, .. } = &*self.inner;
-        let load = || text::check_root(json).and_then(|()| parse::load(json, references));
-        graph.get_or_init(load).as_ref().map_err(SchemaError::clone)
+        self.model().graph.as_ref().map_err(SchemaError::clone)
+    }
+
+    fn model(&self) -> &Model {
+        let Inner { json, references, model, .. } = &*self.inner;
+        model.get_or_init(|| Model::of(json, references))
     }
 }
 

@@ -7,6 +7,7 @@ use super::documents::Documents;
 use super::draft::Draft;
 use super::location::{SchemaLocation, base_within};
 use super::references::{ReferenceTarget, find};
+use super::tolerance::Tolerance;
 use super::uri;
 use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, Value};
@@ -128,8 +129,9 @@ impl<'j> Reach<'j> {
     /// Visits each subschema once. References are resolved as for the model, but not into other documents. A stored text need not
     /// be valid, and then has only the references that can be resolved.
     pub(super) fn of(json: &'j Arc<Json>) -> Result<Self, SchemaError> {
-        let draft = Draft::of(json.root()).unwrap_or(Draft::Draft2019On);
-        let mut documents = Documents::new(draft, Arc::clone(json), &[]).ok();
+        let draft = Draft::of(json.root(), Tolerance::Strict).unwrap_or(Draft::Draft2019On);
+        let read = |tolerance| Documents::new(draft, tolerance, Arc::clone(json), &[]).ok();
+        let mut documents = read(Tolerance::Strict).or_else(|| read(Tolerance::Tolerant));
         let top = documents.as_ref().and_then(|documents| documents.top(0).ok());
         let mut waiting = vec![top.unwrap_or(SchemaLocation { document: 0, value: json.root().id(), base: "".into() })];
         // Keywords come first: they give a subschema the base of its place.
@@ -146,7 +148,8 @@ impl<'j> Reach<'j> {
                     _ => Edge::Applies,
                 };
                 own.push((edge, value.id()));
-                let base = base_within(draft, &at.base, value).unwrap_or_else(|_| Arc::clone(&at.base));
+                let base =
+                    base_within(draft, Tolerance::Strict, &at.base, value).unwrap_or_else(|_| Arc::clone(&at.base));
                 waiting.push(SchemaLocation { document: 0, value: value.id(), base });
             }
             for reference in REFERENCES.into_iter().filter_map(|keyword| schema.get(keyword)?.as_str()) {

@@ -10,6 +10,7 @@ use registrar_model::{Policy, SchemaType};
 
 use crate::support::messages::{check_messages, check_placeholders};
 use crate::support::rows::{column, each_row, rows, same_text};
+use crate::support::same;
 
 fn new_schema(text: &str, references: &[NamedText]) -> Result<JsonSchema, String> {
     match parse(SchemaType::Json, text, references, Strictness::New) {
@@ -73,6 +74,30 @@ fn references() {
             .map(|(name, text)| NamedText { name: name.to_owned(), text: text.to_owned() })
             .collect();
         check_verdict(row[0], row[row.len() - 2], &references, row[row.len() - 1])
+    });
+}
+
+#[test]
+fn texts_that_are_only_tolerated_have_a_model() {
+    each_row(include_str!("../data/json_tolerated.tsv"), |row| {
+        let referenced = (row[0] != "~").then(|| NamedText { name: "o.json".to_owned(), text: row[0].to_owned() });
+        let read = |kind: &str, strictness| {
+            let typed = |text: &str| text.replace(r#""type":"string""#, &format!(r#""type":"{kind}""#));
+            let references = referenced.clone().map(|other| NamedText { text: typed(&other.text), ..other });
+            parse(SchemaType::Json, &typed(row[1]), references.as_slice(), strictness)
+                .map_err(|error| error.to_string())
+        };
+        same("refused as a new schema", &read("string", Strictness::New).is_err(), &true)?;
+        let (stored, changed) = (read("string", Strictness::Existing)?, read("boolean", Strictness::Existing)?);
+        same("tolerated", &stored.is_only_tolerated(true), &true)?;
+        let (Schema::Json(stored), Schema::Json(changed)) = (stored, changed) else { unreachable!() };
+        same(
+            "differences from itself",
+            &printed(&stored.all_differences_from(&stored, Policy::Strict)),
+            &String::new(),
+        )?;
+        let differences = printed(&changed.all_differences_from(&stored, Policy::Strict));
+        same(&format!("the type is found in {differences}"), &differences.contains("TYPE_CHANGED"), &true)
     });
 }
 

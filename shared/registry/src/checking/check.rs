@@ -5,7 +5,7 @@ use super::objections::Posted;
 use crate::protocol::{EffectiveConfig, SubjectState};
 use crate::retry::Stop;
 use crate::schema::{Candidate, IncomingSchema};
-use crate::{CheckOptions, Disabled, InvalidSchema, Registry, RegistryError, SchemaRequest, Settings, Verdict};
+use crate::{CheckOptions, Disabled, InvalidSchema, Registry, RegistryError, SchemaRequest, Verdict};
 use registrar_formats::Strictness;
 use registrar_metrics::{Label, Metric};
 use registrar_model::{Level, SchemaType, Subject, VersionSpec};
@@ -93,7 +93,7 @@ impl Registry {
             return Err(InvalidSchema::Empty.into());
         }
         let incoming = self.incoming(&state.subject, request).await?;
-        let candidate = stored_form(&incoming, state, options, &self.settings)?;
+        let candidate = self.stored_form(&incoming, state, options).await?;
         let posted = Posted { request, options, incoming, candidate };
         let broken = self.objections(state, &posted).await?;
         Ok((posted.candidate, broken))
@@ -128,27 +128,27 @@ impl Registry {
         let row = self.store.version(subject, latest).await?.filter(|row| !row.state.is_disabled());
         Ok(vec![row.ok_or(Stop::Overtaken)?])
     }
-}
 
-/// The schema in the form that a registration would store.
-pub(super) fn stored_form(
-    incoming: &IncomingSchema,
-    state: &SubjectState,
-    options: CheckOptions,
-    settings: &Settings,
-) -> Result<Candidate, RegistryError> {
-    let config = state.effective(settings);
-    let imports = state.mode().takes_ids();
-    let as_new = config.validate_new_schemas;
-    incoming.resolved.targets(as_new).map_err(|details| incoming.unparsable(details))?;
-    let mut candidate = incoming.parse(Strictness::Existing)?;
-    incoming.validate(&candidate, state, settings)?;
-    // For JSON Schema the strict rules are those of validation, which an import skips.
-    if as_new && !(imports && incoming.schema_type == SchemaType::Json) {
-        candidate = incoming.parse_as_new(&candidate)?;
+    /// The schema in the form that a registration would store.
+    pub(super) async fn stored_form(
+        &self,
+        incoming: &IncomingSchema,
+        state: &SubjectState,
+        options: CheckOptions,
+    ) -> Result<Candidate, RegistryError> {
+        let config = state.effective(&self.settings);
+        let imports = state.mode().takes_ids();
+        let as_new = config.validate_new_schemas;
+        incoming.resolved.targets(as_new).map_err(|details| incoming.unparsable(details))?;
+        let mut candidate = incoming.parse(Strictness::Existing)?;
+        self.validate_schema(incoming, &candidate, state).await?;
+        // For JSON Schema the strict rules are those of validation, which an import skips.
+        if as_new && !(imports && incoming.schema_type == SchemaType::Json) {
+            candidate = incoming.parse_as_new(&candidate)?;
+        }
+        let normalizes = (options.normalize || config.normalize) && !imports;
+        if normalizes { incoming.normalize(&candidate) } else { Ok(candidate) }
     }
-    let normalizes = (options.normalize || config.normalize) && !imports;
-    if normalizes { incoming.normalize(&candidate) } else { Ok(candidate) }
 }
 
 /// Counts a verdict that a client gets.

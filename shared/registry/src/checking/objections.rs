@@ -1,7 +1,6 @@
 //! What a registration asks before it compares, for the compatibility calls and in the same order: whether the subject has the
 //! content, the content rules, the states of the targets. A subject that uses neither rules nor states pays no read for it.
 
-use super::check::stored_form;
 use crate::protocol::SubjectState;
 use crate::retry::Stop;
 use crate::schema::{Among, Candidate, ContentRead, IncomingSchema, Numbering, Wanted};
@@ -86,7 +85,7 @@ impl Registry {
             if let Some(before) = before.filter(|_| tags.propagate && self.sees(&state.subject)) {
                 incoming = self.with_tags_of(&state.subject, incoming, before).await?;
             }
-            stored_form(&incoming, state, posted.options, &self.settings)
+            self.stored_form(&incoming, state, posted.options).await
         };
         match changed.await {
             Err(RegistryError::InvalidSchema(_)) => Ok(None),

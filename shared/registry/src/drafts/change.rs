@@ -57,7 +57,7 @@ impl Registry {
     async fn drafted(&self, state: &SubjectState, request: &SchemaRequest) -> Result<SchemaContent, RegistryError> {
         let incoming = self.incoming(&state.subject, request).await?;
         let lenient = incoming.parse(Strictness::Existing)?;
-        incoming.validate(&lenient, state, &self.settings)?;
+        self.validate_schema(&incoming, &lenient, state).await?;
         incoming.check_target_states(state)?;
         if state.effective(&self.settings).validate_new_schemas {
             incoming.resolved.targets(true).map_err(|details| incoming.unparsable(details))?;

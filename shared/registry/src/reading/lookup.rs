@@ -5,8 +5,9 @@ use super::existence::has_versions;
 use crate::retry::{Stop, confirm};
 use crate::schema::{Among, ContentRead, FoundVersion, IncomingSchema, Normalize, Wanted};
 use crate::{Disabled, LookupOptions, Registry, RegistryError, SchemaRequest, VersionedSchema};
-use registrar_model::Subject;
-use registrar_store::{Head, ProtocolStep};
+use registrar_model::{NamePattern, SchemaId, Subject};
+use registrar_store::table::limits::MAX_READS;
+use registrar_store::{Head, Key, ProtocolStep};
 
 impl Registry {
     /// The version of a subject that has this content. A subject that names no context is also looked for in the other
@@ -88,7 +89,7 @@ impl Registry {
     ) -> Result<VersionedSchema, Stop> {
         let mut read = self.read_content(subject, incoming, normalize).await?;
         self.check_alias(subject, &read.state.head)?;
-        incoming.validate(&read.candidate, &read.state, &self.settings)?;
+        self.validate_schema(incoming, &read.candidate, &read.state).await?;
         let wanted = Wanted::any(if options.deleted { Among::All } else { Among::Live });
         let mut found = self.find(&read, wanted).await?;
         if found.is_none()
@@ -117,7 +118,7 @@ impl Registry {
         format: &str,
     ) -> Result<VersionedSchema, Stop> {
         let subject = read.state.subject.clone();
-        if found.exact {
+        if found.exact && !(read.state.mode().takes_ids() && Box::pin(self.has_newer_id(read, found.id)).await?) {
             let candidate = &read.candidate;
             let mut content = candidate.content.clone();
             if !format.is_empty() {
@@ -141,6 +142,33 @@ impl Registry {
         let row = self.found_row(&subject, found).await?;
         let deleted = !row.is_live(&read.state.head);
         Ok(VersionedSchema { state: found.state, ..self.versioned(&subject, row, deleted, format).await? })
+    }
+
+    /// Whether the content was last written under another id than `id`, by an import or a soft delete (rest-api.md §6.0). The
+    /// reference then misses it by its hash and answers the stored row. Only in IMPORT is that worth further reads.
+    async fn has_newer_id(&self, read: &ContentRead, id: SchemaId) -> Result<bool, RegistryError> {
+        let (subject, keys) = (&read.state.subject, &read.candidate.keys);
+        let context = subject.context();
+        let mut others = self.store.guid(keys.guid).await?;
+        others.retain(|(of, other)| of == context && *other != id);
+        if others.is_empty() {
+            return Ok(false);
+        }
+        if self.store.fingerprint(context, keys.hash).await?.is_some_and(|current| current.id != id) {
+            return Ok(true);
+        }
+        let written = self.store.usage_in(subject, id).await?.map_or(0, |usage| usage.written);
+        for (_, other) in others {
+            let mut usages = self.store.last_usages(context, other, &NamePattern::ALL, MAX_READS).await?;
+            usages.retain(|usage| usage.written >= written);
+            let rows = self.store.fetch(usages.iter().map(|it| Key::Version(it.subject.clone(), it.version))).await?;
+            for usage in usages {
+                if rows.version(&usage.subject, usage.version)?.is_some_and(|row| row.deleted) {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
     }
 
     /// The 404 for a subject that has no version with the content.

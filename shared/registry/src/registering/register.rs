@@ -121,7 +121,7 @@ impl Registry {
 
         let may_exist = prepared.head_revision.is_none() && is_looked_up(&read.state, request);
         if may_exist {
-            prepared.incoming.validate(&read.candidate, &read.state, &self.settings)?;
+            self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
             if let Some(existing) = self.existing_version(&read, request, resolved, options).await? {
                 self.confirm_latest(resolved).await?;
                 return Ok(existing);
@@ -147,7 +147,7 @@ impl Registry {
             self.demand(Action::ImportSchema, Resource::Context(subject.context()))?;
         }
         if !may_exist {
-            prepared.incoming.validate(&read.candidate, &read.state, &self.settings)?;
+            self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
         }
         // Known to be missing, so it is not looked up again.
         let looked_for = (may_exist && request.id.is_none()).then_some(read.candidate.keys.hash);
@@ -172,7 +172,11 @@ impl Registry {
         let warnings = Box::pin(self.check_content(&registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
         self.check_compatible(&registration, std::mem::take(&mut evidence.earlier_versions)).await?;
-        registration.check_version()?;
+        if let Err(error) = registration.check_version() {
+            // An id that another schema has is told first.
+            self.check_import(&registration, &evidence)?;
+            return Err(error.into());
+        }
         self.check_approval(&registration.state.subject)?;
         let answer = |id| {
             let answer = registration.answer(id, registration.version)?;

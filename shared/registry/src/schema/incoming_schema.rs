@@ -4,8 +4,7 @@ use super::cache::{Form, Source};
 use super::candidate::Candidate;
 use super::references::Resolved;
 use crate::error::Posted;
-use crate::protocol::SubjectState;
-use crate::{InvalidSchema, Limit, Registry, RegistryError, SchemaRequest, Settings};
+use crate::{InvalidSchema, Limit, Registry, RegistryError, SchemaRequest};
 use registrar_formats::{SchemaError, Strictness, extent};
 use registrar_model::{Reference, SchemaContent, SchemaId, SchemaType, Subject};
 use std::sync::Arc;
@@ -98,24 +97,13 @@ impl IncomingSchema {
         self.candidate(form, self.resolved.references.clone(), |error| self.unparsable(error.to_string()))
     }
 
-    /// Parses by the rules for new schemas, unless the lenient reading of this text has shown their result.
+    /// Parses by the rules for new schemas, unless the lenient reading of this text has shown their result. Validation has
+    /// decided before whether a text that is only tolerated may be registered.
     pub(crate) fn parse_as_new(&self, lenient: &Candidate) -> Result<Candidate, RegistryError> {
-        lenient.as_new().map_or_else(|| self.parse(Strictness::New), Ok)
-    }
-
-    /// Checks what parsing does not (rest-api.md §6.1 C6): that types resolve, and if the configuration says so that the
-    /// schema is one in every respect. An import is not validated.
-    pub(crate) fn validate(
-        &self,
-        candidate: &Candidate,
-        state: &SubjectState,
-        settings: &Settings,
-    ) -> Result<(), RegistryError> {
-        if state.mode().takes_ids() {
-            return Ok(());
+        match lenient.as_new().map_or_else(|| self.parse(Strictness::New), Ok) {
+            Err(_) if lenient.schema()?.is_only_tolerated(false) => Ok(lenient.clone()),
+            parsed => parsed,
         }
-        let strict = state.effective(settings).validate_fields;
-        candidate.form.validate(strict).map_err(|error| self.unsound(error.to_string()))
     }
 
     /// Checks, also for an import, that the schema has no reference that would have to be fetched.
@@ -152,7 +140,7 @@ impl IncomingSchema {
     }
 
     /// The refusal of a schema that parses and is invalid nevertheless; it repeats the request, too.
-    fn unsound(&self, details: String) -> RegistryError {
+    pub(super) fn unsound(&self, details: String) -> RegistryError {
         InvalidSchema::Unsound { request: Box::new(self.posted()), details }.into()
     }
 

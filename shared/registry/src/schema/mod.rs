@@ -8,6 +8,7 @@ mod find;
 mod incoming_schema;
 mod references;
 mod stored;
+mod validation;
 
 pub(crate) use cache::SchemaCache;
 pub(crate) use candidate::{Candidate, Contract, Numbering};

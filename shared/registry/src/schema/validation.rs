@@ -1,0 +1,49 @@
+//! The checks of a schema beyond parsing (rest-api.md §6.1 C6, §7.5).
+
+use super::candidate::Candidate;
+use super::incoming_schema::IncomingSchema;
+use crate::protocol::SubjectState;
+use crate::{Registry, RegistryError};
+
+impl Registry {
+    /// Checks that types resolve, and if the configuration says so that the schema is one in every respect. An import is not
+    /// validated. What an earlier release accepted passes where such a schema is stored already.
+    pub(crate) async fn validate_schema(
+        &self,
+        incoming: &IncomingSchema,
+        candidate: &Candidate,
+        state: &SubjectState,
+    ) -> Result<(), RegistryError> {
+        if state.mode().takes_ids() {
+            return Ok(());
+        }
+        let strict = state.effective(&self.settings).validate_fields;
+        let Err(error) = candidate.form.validate(strict) else { return Ok(()) };
+        if candidate.schema()?.is_only_tolerated(strict) && Box::pin(self.has_precedent(candidate, state)).await? {
+            return Ok(());
+        }
+        Err(incoming.unsound(error.to_string()))
+    }
+
+    /// Whether the context has this content, or the subject a version that is only tolerated. Successors of such a version
+    /// usually keep its ids and references. This is rare, so it may read every version.
+    async fn has_precedent(&self, candidate: &Candidate, state: &SubjectState) -> Result<bool, RegistryError> {
+        let context = state.subject.context();
+        if self.store.fingerprint(context, candidate.keys.hash).await?.is_some() {
+            return Ok(true);
+        }
+        for mut row in self.store.versions(&state.subject).await?.into_iter().rev() {
+            self.fill_contents([(context.clone(), &mut row)]).await?;
+            let Some(content) = row.content.filter(|old| old.schema_type == candidate.content.schema_type) else {
+                continue;
+            };
+            match self.stored(context, &content).await.and_then(|stored| stored.schema()) {
+                Ok(schema) if schema.is_only_tolerated(false) => return Ok(true),
+                // An import may have stored a text that cannot be read at all.
+                Ok(_) | Err(RegistryError::InvalidSchema(_)) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(false)
+    }
+}
