@@ -77,8 +77,9 @@ def test_a_source_that_hides_something_never_gives_a_partial_copy(source, target
 
 
 def histories():
-    # The histories of the key registry have no schemas.
-    for path in sorted(path for path in (ROOT / "tests/conformance/transcripts").glob("*.gz") if path.name != "keys.jsonl.gz"):
+    # The histories of the key registry have no schemas, and those of the second run were chosen for their order of checks.
+    for path in sorted(path for path in (ROOT / "tests/conformance/transcripts").glob("*.gz")
+                       if path.name not in ("keys.jsonl.gz", "second.jsonl.gz")):
         for line in gzip.decompress(path.read_bytes()).splitlines()[:HISTORIES_PER_FILE]:
             history = json.loads(line)
             yield pytest.param(history["steps"], id=history["seed"])

@@ -2,6 +2,7 @@
 
 use crate::HttpOptions;
 use crate::answer_limit::AnswerRoom;
+use crate::context_prefix::ContextPrefix;
 use crate::cursor;
 use crate::dto::read::{Body, Mismatch, parse};
 use crate::dto::schema_request;
@@ -81,6 +82,14 @@ impl Call {
     /// The subject of a setting; `None` at the top level, whose path has no subject.
     pub(crate) fn scope(&self) -> Option<Subject> {
         self.params.iter().find(|(key, _)| *key == "subject").map(|(_, value)| Subject::parse(value))
+    }
+
+    /// Puts the subjects of a body that name no context into that of the request. An empty one stays, and is refused later.
+    pub(crate) fn qualify<'a>(&self, subjects: impl IntoIterator<Item = &'a mut String>) -> Result<(), Failure> {
+        if let Some(context) = ContextPrefix::of_query(&self.query).map_err(|bad| Failure::BadRequest(bad.message()))? {
+            subjects.into_iter().filter(|subject| !subject.is_empty()).for_each(|subject| context.qualify(subject));
+        }
+        Ok(())
     }
 
     pub(crate) fn version(&self) -> Result<VersionSpec, Failure> {

@@ -54,6 +54,13 @@ pub(crate) fn rewrite(mut segments: Vec<String>) -> Result<(Vec<String>, Option<
 }
 
 impl ContextPrefix {
+    /// The context that the parameter `context` names, for the subjects of a body; `None` for the default one.
+    pub(crate) fn of_query(query: &Query) -> Result<Option<Self>, BadContext> {
+        let name = query.text(&CONTEXT);
+        let context = ContextName::parse_lenient(&name).ok_or(BadContext(name))?;
+        Ok((!context.is_default()).then(|| Self(context.qualified())))
+    }
+
     /// Rules 2 and 3: the segment after `subjects`, `deks` and a leading `config` or `mode` is a subject.
     fn qualify_subjects(&self, segments: &mut Vec<String>) {
         if matches!(&segments[..], [config, validation, _, ..] if config == "config" && validation == "validation") {
@@ -76,7 +83,8 @@ impl ContextPrefix {
         }
     }
 
-    fn qualify(&self, name: &mut String) {
+    /// Puts a name that has no context into this one.
+    pub(crate) fn qualify(&self, name: &mut String) {
         if !name.starts_with(":.") && !name.starts_with(":*:") {
             name.insert_str(0, &self.0);
         }
@@ -104,7 +112,10 @@ impl ContextPrefix {
                     query.set(&SUBJECT_PREFIX, self.0.clone());
                 }
             }
-            ["config", "validation", _, ..] => query.set(&CONTEXT, self.0.clone()),
+            ["dek-registry", _, "keks"] => query.change(&SUBJECT_PREFIX, |prefix| self.qualify(prefix)),
+            ["config", "validation", _, ..] | ["dek-registry", _, "keks", _, "deks"] => {
+                query.set(&CONTEXT, self.0.clone())
+            }
             ["x", "audit"] => query.change(&SUBJECT, |subject| self.qualify(subject)),
             // `associations:batchMutate` as well.
             [first, ..] if first.starts_with("associations") => {
@@ -226,6 +237,12 @@ mod tests {
             ),
             (Method::GET, "/contexts/c/keks", "", "/[keks] subjectPrefix=:.c:"),
             (Method::GET, "/contexts/c/dek-registry/v1/keks", "", "/[dek-registry]/[v1]/[keks]"),
+            (
+                Method::GET,
+                "/contexts/c/dek-registry/v1/keks",
+                "subjectPrefix=s",
+                "/[dek-registry]/[v1]/[keks] subjectPrefix=:.c:s",
+            ),
             (Method::POST, "/contexts/c/associations", "", "/[associations] context=:.c:"),
             (Method::POST, "/contexts/c/associations", "context=d&other=1", "/[associations] context=:.c: other=1"),
             (Method::PUT, "/contexts/c/associations/resources/r", "", "/[associations]/[resources]/[r] context=:.c:"),

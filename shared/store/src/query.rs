@@ -85,11 +85,33 @@ impl Store {
         self.query(range).await?.iter().map(|item| Usage::decode(context, item)).collect()
     }
 
-    /// The highest version of one subject with an id.
+    /// The version of one subject with an id that was written last.
     pub async fn usage_in(&self, subject: &Subject, id: SchemaId) -> Result<Option<Usage>, StoreError> {
         let pk = key::schema_pk(subject.context(), id);
-        let items = self.query(Range::last(pk, key::usage_prefix(subject))).await?;
-        items.first().map(|item| Usage::decode(subject.context(), item)).transpose()
+        let items = self.query(Range::all(pk, key::usage_prefix(subject))).await?;
+        self.written_last(subject.context(), &items).await
+    }
+
+    /// Of the usages of one id by one subject, the one that was written last. An import may write a lower version after a higher
+    /// one. Within one millisecond the revisions of the rows decide.
+    pub(crate) async fn written_last(
+        &self,
+        context: &ContextName,
+        items: &[Item],
+    ) -> Result<Option<Usage>, StoreError> {
+        let mut usages: Vec<Usage> = items.iter().map(|item| Usage::decode(context, item)).collect::<Result<_, _>>()?;
+        let last = usages.iter().map(|usage| usage.written).max();
+        usages.retain(|usage| Some(usage.written) == last);
+        if usages.len() < 2 {
+            return Ok(usages.pop());
+        }
+        let keys = usages.iter().map(|usage| Key::Version(usage.subject.clone(), usage.version));
+        let fetched = Box::pin(self.fetch(keys)).await?;
+        let mut revisions = Vec::with_capacity(usages.len());
+        for usage in usages {
+            revisions.push((fetched.version(&usage.subject, usage.version)?.map(|row| row.created_at_revision), usage));
+        }
+        Ok(revisions.into_iter().max_by_key(|(revision, _)| *revision).map(|(_, usage)| usage))
     }
 
     /// The pins on a subject, or on one version of it, in the order of their keys. There are no more if they are fewer than

@@ -20,8 +20,10 @@ use crate::dto::associations::{read_batch, read_gets, read_request, show_associa
 use crate::error::{ErrorBody, Failure, Refusal, refusal};
 use registrar_access::Action;
 use registrar_api as api;
-use registrar_model::{ANY_NAME, Lifecycle};
-use registrar_registry::{Associated, AssociationFilter, AssociationOp, RegistryError, ResourceAssociation};
+use registrar_model::{ANY_NAME, ContextName, Lifecycle};
+use registrar_registry::{
+    Associated, AssociationFilter, AssociationOp, AssociationRequest, RegistryError, ResourceAssociation,
+};
 
 const GROUP: &str = "Associations";
 const SORTED: &str = "Sorted by name, namespace, association type and subject.";
@@ -153,7 +155,8 @@ pub(super) static CREATE: Route = Route::post(
 
 async fn create(call: Call) -> Answer {
     check_enabled(&call)?;
-    let request = call.read("createAssociation.request", |value| read_request(value, AssociationOp::Create))?;
+    let mut request = call.read("createAssociation.request", |value| read_request(value, AssociationOp::Create))?;
+    put_in_context(&call, std::slice::from_mut(&mut request)).await?;
     json(&show_associated(&call.registry().change_associations(&request, call.query.flag(&DRY_RUN)).await?))
 }
 
@@ -185,6 +188,7 @@ async fn upsert(call: Call) -> Answer {
     check_enabled(&call)?;
     let mut request =
         call.read("createOrUpdateAssociation.request", |value| read_request(value, AssociationOp::Upsert))?;
+    put_in_context(&call, std::slice::from_mut(&mut request)).await?;
     let id = call.param("resourceId");
     if request.resource_id.get_or_insert_with(|| id.to_owned()) != id {
         let detail = "Resource ID in the path parameter does not match the resource ID in the request body";
@@ -292,7 +296,8 @@ pub(super) static BATCH_MUTATE: Route = Route::post(
 
 async fn batch_mutate(call: Call) -> Answer {
     check_enabled(&call)?;
-    let requests = call.read("mutateAssociations.request", read_batch)?;
+    let mut requests = call.read("mutateAssociations.request", read_batch)?;
+    put_in_context(&call, &mut requests).await?;
     let done = Box::pin(batch::change(call.registry(), call.room, &requests, call.query.flag(&DRY_RUN))).await?;
     results(&call, "creating association", done)
 }
@@ -333,6 +338,18 @@ fn in_batch(refusal: Refusal, doing: &str) -> ErrorBody {
         return ErrorBody { error_code, message };
     }
     ErrorBody { error_code: Internal.number(), message: format!("Error while {doing}: {message}") }
+}
+
+/// Applies `context` to the subjects that name none. Its form `:.x:`, which the prefix of a path gives, holds for all of them.
+async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Result<(), Failure> {
+    let name = call.query.text(&CONTEXT);
+    match ContextName::parse_lenient(&name).filter(|context| !context.is_default() && !name.starts_with(":.")) {
+        Some(context) => Ok(Box::pin(call.registry().prefer_context(requests, &context)).await?),
+        None => {
+            let infos = requests.iter_mut().flat_map(AssociationRequest::infos_mut);
+            call.qualify(infos.filter_map(|info| info.subject.as_mut()))
+        }
+    }
 }
 
 /// With associations switched off their paths are unknown.

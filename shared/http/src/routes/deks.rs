@@ -1,7 +1,7 @@
 //! The DEKs of the key registry (rest-api.md appendix B; `docs/guides/field-encryption.md`).
 
 use super::keks::{GROUP, WHOLE, invalid, kek_name};
-use super::parameters::{ALGORITHM, DELETED_KEYS, LIMIT, OFFSET, PERMANENT, REWRAP};
+use super::parameters::{ALGORITHM, CONTEXT, DELETED_KEYS, LIMIT, OFFSET, PERMANENT, REWRAP};
 use super::route::{About, Route, Success};
 use super::rule::Rule;
 use crate::ErrorCode::{
@@ -56,13 +56,15 @@ pub(super) static CREATE_BY_BODY: Route = Route::post(
     },
 )
 .writes()
-.details("The older form of the call with the subject in its path. It follows no alias, and no context in the path.")
+.details("The older form of the call with the subject in its path. It follows no alias.")
+.query(&[&CONTEXT])
 .body(&DEK_REQUEST, r#"{"subject":"orders-value","encryptedKeyMaterial":"d3JhcHBlZA=="}"#)
 .errors(CREATION_ERRORS)
 .secret();
 
 async fn create_by_body(call: Call) -> Answer {
-    let DekBody { subject, algorithm, request } = call.read("createDek.request", |body| read_dek(body, false))?;
+    let DekBody { mut subject, algorithm, request } = call.read("createDek.request", |body| read_dek(body, false))?;
+    call.qualify(&mut subject)?;
     let name = dek_name(&call, subject.as_deref().unwrap_or_default(), algorithm)?;
     json(&show_dek(&call.registry().without_aliases().create_dek(&name, &request).await?))
 }

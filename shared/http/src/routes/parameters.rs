@@ -118,8 +118,11 @@ pub(crate) static LISTED_LIFECYCLE: Parameter = Parameter {
     shape: Shape::List(&Shape::Choice(listed_lifecycles)),
     meaning: "Only schemas of subjects with an association of these lifecycles; `NONE` means without an association.",
 };
-pub(crate) static CONTEXT: Parameter =
-    text("context", "Has no effect: a subject that names no context is in the default context.");
+pub(crate) static CONTEXT: Parameter = text(
+    "context",
+    "The context of the subjects in the body that name none, as `:.x:`; the prefix of a context sets it. For associations, `x` and \
+     `.x` count only for a subject that exists or is made in that context.",
+);
 pub(crate) static DRY_RUN: Parameter = flag("dryRun", "Whether the request is only checked, and nothing is written.");
 pub(crate) static CASCADE_LIFECYCLE: Parameter = flag(
     "cascadeLifecycle",

@@ -100,7 +100,12 @@ impl Registry {
     }
 
     async fn try_change(&self, wanted: &Wanted, dry_run: bool, done: &mut Done) -> Result<Changed, Stop> {
-        let read = self.resource_state(wanted).await?;
+        let mut read = self.resource_state(wanted).await?;
+        let followed = wanted.with_subjects(|info| read.alias_target(info).filter(|_| self.follows_aliases));
+        if let Some(followed) = &followed {
+            read = Box::pin(self.resource_state(followed)).await?;
+        }
+        let wanted = followed.as_ref().unwrap_or(wanted);
         if let Some(swept) = read.subjects.values().find(|state| self.must_sweep(&state.head)) {
             self.sweep(&swept.subject).await?;
             return Err(Stop::Overtaken);

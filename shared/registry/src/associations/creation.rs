@@ -17,16 +17,15 @@ pub(super) fn settle(info: &Info) -> Result<New, RegistryError> {
     let lifecycle = info.lifecycle.unwrap_or(Lifecycle::Weak);
     check_frozen(lifecycle, info.frozen)?;
     let own = &info.own;
-    let fault = match (lifecycle, &info.subject) {
-        (Lifecycle::Strong, None) => return Ok(New { subject: own.clone(), lifecycle }),
-        (Lifecycle::Weak, None) => "must be provided for WEAK associations".to_owned(),
-        (Lifecycle::Strong, Some(subject)) if subject != own => {
-            format!("frozen associations must use subject '{own}'")
+    match (lifecycle, &info.subject) {
+        (Lifecycle::Strong, None) => Ok(New { subject: own.clone(), lifecycle }),
+        (Lifecycle::Weak, None) => Err(RegistryError::weak_without_subject()),
+        (Lifecycle::Strong, Some(subject)) if subject != own => Err(RegistryError::frozen_with_other_subject(own)),
+        (Lifecycle::Weak, Some(subject)) if subject == own => {
+            Err(RegistryError::association("subject", format!("WEAK associations cannot use subject '{own}'")))
         }
-        (Lifecycle::Weak, Some(subject)) if subject == own => format!("WEAK associations cannot use subject '{own}'"),
-        (_, Some(subject)) => return Ok(New { subject: subject.clone(), lifecycle }),
-    };
-    Err(RegistryError::association("subject", fault))
+        (_, Some(subject)) => Ok(New { subject: subject.clone(), lifecycle }),
+    }
 }
 
 /// STRONG and frozen always go together.

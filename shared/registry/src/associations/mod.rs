@@ -2,6 +2,7 @@
 
 mod batch;
 mod change;
+mod context;
 mod creation;
 mod projection;
 mod query;

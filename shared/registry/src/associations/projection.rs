@@ -24,6 +24,14 @@ impl ResourceState {
         self.referred.get(subject).is_some_and(|referred| referred.blocked.is_some())
     }
 
+    /// The subject that the named one is an alias of. The resource's own subject, and one that it is associated with already,
+    /// stand for themselves, so that a request can be repeated.
+    pub(super) fn alias_target(&self, info: &Info) -> Option<Subject> {
+        let is_known = |subject: &Subject| self.associations().iter().any(|old| old.subject == *subject);
+        let subject = info.subject.as_ref().filter(|subject| **subject != info.own && !is_known(subject))?;
+        Some(subject.alias_target(self.subjects.get(subject)?.head.alias()?))
+    }
+
     pub(super) fn associations(&self) -> &[Association] {
         self.before.as_ref().map_or(&[], |item| &item.associations)
     }
@@ -135,6 +143,7 @@ impl<'a> Projection<'a> {
             let new = settle(info)?;
             self.check_import(info, &new.subject)?;
             if let Some(old) = self.after.get(&info.association_type) {
+                check_own_subject(info, old)?;
                 if old.subject != new.subject || old.lifecycle != new.lifecycle {
                     return Err(self.exists(info.association_type));
                 }
@@ -187,6 +196,7 @@ impl<'a> Projection<'a> {
     /// An association cannot be changed; an upsert can only bring another schema for a STRONG one.
     fn update(&mut self, info: &Info, old: &Association) -> Result<(), RegistryError> {
         if info.subject.as_ref().is_some_and(|subject| *subject != old.subject) {
+            check_own_subject(info, old)?;
             return Err(RegistryError::association("subject", "subject of association cannot be changed"));
         }
         if info.frozen.is_some_and(|frozen| frozen != old.lifecycle.is_frozen()) {
@@ -372,6 +382,14 @@ fn check_types(infos: &[Info]) -> Result<(), RegistryError> {
         None => Ok(()),
         Some(twice) => Err(RegistryError::repeated_association_type(twice.association_type)),
     }
+}
+
+/// Where a STRONG association exists, a request can name only the subject that belongs to the resource.
+fn check_own_subject(info: &Info, old: &Association) -> Result<(), RegistryError> {
+    if old.lifecycle == Lifecycle::Strong && info.subject.as_ref().is_some_and(|subject| *subject != info.own) {
+        return Err(RegistryError::frozen_with_other_subject(&info.own));
+    }
+    Ok(())
 }
 
 /// An association keeps its lifecycle if the request gives none.

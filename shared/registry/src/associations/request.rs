@@ -18,6 +18,16 @@ pub struct AssociationRequest {
     pub ops: Vec<AssociationOp>,
 }
 
+impl AssociationRequest {
+    /// The associations to create or to change.
+    pub fn infos_mut(&mut self) -> impl Iterator<Item = &mut AssociationInfo> {
+        self.ops.iter_mut().filter_map(|op| match op {
+            AssociationOp::Create(info) | AssociationOp::Upsert(info) => Some(info),
+            AssociationOp::Delete { .. } => None,
+        })
+    }
+}
+
 /// One change.
 #[derive(Clone, Debug)]
 pub enum AssociationOp {

@@ -68,6 +68,14 @@ impl RegistryError {
         Self::association("associationType", detail)
     }
 
+    pub(super) fn weak_without_subject() -> Self {
+        Self::association("subject", "must be provided for WEAK associations")
+    }
+
+    pub(super) fn frozen_with_other_subject(own: &Subject) -> Self {
+        Self::association("subject", format!("frozen associations must use subject '{own}'"))
+    }
+
     pub(super) fn weak_with_schema() -> Self {
         Self::association("lifecycle", "cannot be WEAK when schema is provided")
     }
@@ -108,6 +116,18 @@ impl Wanted {
         Self { names: None, id: Some(id.to_owned()), run: Run::Delete { types, cascade, must_exist: true } }
     }
 
+    /// The same run with other subjects in place of those that it names; `None` if `target` replaces none.
+    pub(super) fn with_subjects(&self, target: impl Fn(&Info) -> Option<Subject>) -> Option<Self> {
+        self.run.infos().iter().find_map(&target)?;
+        let mut wanted = self.clone();
+        if let Run::Create(infos) | Run::Upsert(infos) = &mut wanted.run {
+            for info in infos {
+                info.subject = target(info).or_else(|| info.subject.take());
+            }
+        }
+        Some(wanted)
+    }
+
     /// Whether schemas are to be registered first.
     pub(super) fn has_schemas(&self) -> bool {
         self.run.infos().iter().any(|info| info.schema.is_some())
@@ -118,7 +138,7 @@ fn runs(resource: &Resource, ops: &[AssociationOp], origin: Origin) -> Result<Ve
     let mut runs: Vec<Run> = Vec::new();
     let mut seen = BTreeSet::new();
     for op in ops {
-        let one = Run::read(resource, op)?;
+        let one = Run::read(resource, op, origin)?;
         if origin == Origin::Batch
             && let Some(twice) = one.types().into_iter().find(|&named| !seen.insert(named))
         {
@@ -146,9 +166,9 @@ impl Run {
         }
     }
 
-    fn read(resource: &Resource, op: &AssociationOp) -> Result<Self, RegistryError> {
+    fn read(resource: &Resource, op: &AssociationOp, origin: Origin) -> Result<Self, RegistryError> {
         Ok(match op {
-            AssociationOp::Create(info) => Self::Create(vec![Info::created(resource, info)?]),
+            AssociationOp::Create(info) => Self::Create(vec![Info::created(resource, info, origin)?]),
             AssociationOp::Upsert(info) => Self::Upsert(vec![Info::upserted(resource, info)?]),
             AssociationOp::Delete { association_type, cascade } => {
                 let types = Some(vec![type_of(association_type.as_deref())?]);
@@ -182,19 +202,21 @@ impl Info {
         })
     }
 
-    /// For a create. A schema makes the association STRONG.
-    fn created(resource: &Resource, info: &AssociationInfo) -> Result<Self, RegistryError> {
-        let mut info = Self::read(resource, info)?;
+    /// For a create. A schema makes the association STRONG; a batch checks that before subject and type.
+    fn created(resource: &Resource, given: &AssociationInfo, origin: Origin) -> Result<Self, RegistryError> {
+        if origin == Origin::Batch {
+            check_strong_with_schema(given)?;
+        }
+        let mut info = Self::read(resource, given)?;
+        check_strong_with_schema(given)?;
         if info.schema.is_some() {
-            if info.lifecycle == Some(Lifecycle::Weak) {
-                return Err(RegistryError::weak_with_schema());
-            }
-            if info.frozen == Some(false) {
-                return Err(RegistryError::association("frozen", "cannot be false when a schema is provided"));
-            }
             info.lifecycle = Some(Lifecycle::Strong);
         }
-        check_frozen(info.lifecycle.unwrap_or(Lifecycle::Weak), info.frozen)?;
+        let lifecycle = info.lifecycle.unwrap_or(Lifecycle::Weak);
+        check_frozen(lifecycle, info.frozen)?;
+        if lifecycle == Lifecycle::Weak && info.subject.is_none() {
+            return Err(RegistryError::weak_without_subject());
+        }
         Ok(info)
     }
 
@@ -211,6 +233,16 @@ impl Info {
             }
         }
         Ok(info)
+    }
+}
+
+fn check_strong_with_schema(info: &AssociationInfo) -> Result<(), RegistryError> {
+    match (&info.schema, info.lifecycle, info.frozen) {
+        (Some(_), Some(Lifecycle::Weak), _) => Err(RegistryError::weak_with_schema()),
+        (Some(_), _, Some(false)) => {
+            Err(RegistryError::association("frozen", "cannot be false when a schema is provided"))
+        }
+        _ => Ok(()),
     }
 }
 

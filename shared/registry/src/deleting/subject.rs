@@ -32,8 +32,13 @@ impl Registry {
         }
         self.sweep_first(subject, head).await?;
         if head.total == 0 {
-            let is_there = self.exists(subject, head, true).await?;
-            return if is_there { Ok(Vec::new()) } else { Err(RegistryError::SubjectNotFound(subject.clone()).into()) };
+            if !self.exists(subject, head, true).await? {
+                return Err(RegistryError::SubjectNotFound(subject.clone()).into());
+            }
+            if permanent {
+                Box::pin(self.delete_context_settings(subject)).await?;
+            }
+            return Ok(Vec::new());
         }
         if !permanent && head.live == 0 {
             return Err(RegistryError::SubjectSoftDeleted(subject.clone()).into());

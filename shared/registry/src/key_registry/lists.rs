@@ -10,7 +10,7 @@ const PAGE_ITEMS: (usize, usize) = (16, 1_024);
 
 impl Registry {
     /// Lists the first `count` KEKs by name; soft-deleted ones only with `deleted`. With `prefixes` it lists only those with a
-    /// readable DEK whose subject begins with one of them.
+    /// readable DEK whose subject begins with one of them; then `deleted` is about that DEK, and not about the KEK.
     pub async fn kek_names(
         &self,
         prefixes: &[&str],
@@ -20,8 +20,12 @@ impl Registry {
         let (mut names, mut after, mut limit) = (Vec::new(), None, first_page(count));
         loop {
             let page = self.store.keks(after.as_ref(), limit).await?;
-            for item in page.iter().filter(|item| deleted || !item.kek.deleted) {
-                if prefixes.is_empty() || self.has_dek(item, prefixes, deleted).await? {
+            for item in &page {
+                let is_listed = match prefixes {
+                    [] => deleted || !item.kek.deleted,
+                    _ => self.has_dek(item, prefixes, deleted).await?,
+                };
+                if is_listed {
                     names.push(item.kek.name.clone());
                 }
                 if names.len() >= count {

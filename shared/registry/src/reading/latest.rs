@@ -6,6 +6,7 @@ use crate::{Registry, RegistryError, VersionOptions, VersionedSchema};
 use futures_util::future::try_join;
 use registrar_model::Subject;
 use registrar_store::{Head, ProtocolStep, VersionRow};
+use std::collections::BTreeMap;
 use std::pin::pin;
 
 /// The latest version beside the head that names it.
@@ -83,7 +84,8 @@ impl Registry {
         Ok(Latest { head, row: Some(row) })
     }
 
-    /// The latest version whose metadata has all these properties (rest-api.md §4.1).
+    /// The latest version whose metadata has all these properties (rest-api.md §4.1). Of a key that is given twice, the last
+    /// value counts.
     pub async fn latest_with_metadata(
         &self,
         subject: &Subject,
@@ -101,9 +103,11 @@ impl Registry {
             self.admit_holding(rows.len() * (size_of::<VersionRow>() + 2_048)).await;
         }
         self.fill_contents(rows.iter_mut().map(|row| (subject.context().clone(), row))).await?;
+        let properties: BTreeMap<&str, &str> = properties.iter().map(|(key, value)| (&**key, &**value)).collect();
         let has_all = |row: &VersionRow| {
             let metadata = row.content.as_ref().and_then(|content| content.metadata.as_ref());
-            metadata.is_some_and(|metadata| properties.iter().all(|(key, value)| metadata.property(key) == Some(value)))
+            metadata
+                .is_some_and(|metadata| properties.iter().all(|(key, value)| metadata.property(key) == Some(*value)))
         };
         let row = rows.into_iter().rev().find(has_all).ok_or(RegistryError::SchemaNotFound)?;
         let deleted = !row.is_live(&head);

@@ -188,14 +188,13 @@ impl Registry {
         }
     }
 
-    /// The head of the subject in the query, which may be an alias. Other than in a path, an alias that names no context means
-    /// one in the default context.
+    /// The head of the subject in the query, which may be an alias.
     pub(super) async fn head_unless_aliased(&self, scope: &IdScope) -> Result<Option<Head>, RegistryError> {
         match scope {
             IdScope::Exactly(subject) | IdScope::Preferably(subject) if self.follows_aliases => {
                 let head = Box::pin(self.store.head(subject)).await?;
                 match head.alias().filter(|_| self.sees(subject)) {
-                    Some(alias) => Err(RegistryError::Aliased(Subject::parse(alias))),
+                    Some(alias) => Err(RegistryError::Aliased(subject.alias_target(alias))),
                     None => Ok(Some(head)),
                 }
             }

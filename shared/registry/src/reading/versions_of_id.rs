@@ -24,7 +24,7 @@ impl Registry {
         Ok(self.versions_of_id(id, query, window).await?.map(|(subject, _)| subject))
     }
 
-    /// For each subject the highest version with this id, sorted by subject. Soft-deleted ones only if asked for. Users after
+    /// For each subject the version with this id that was written last, sorted by subject. Soft-deleted ones only if asked for. Users after
     /// the window are not read.
     pub async fn versions_of_id(
         &self,

@@ -5,6 +5,7 @@ mod config;
 mod contexts;
 mod effects;
 mod mode;
+mod of_empty_name;
 mod scope_settings;
 mod stored;
 mod target;

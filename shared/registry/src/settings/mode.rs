@@ -47,7 +47,7 @@ impl Registry {
         self.retry("change a mode", || Box::pin(self.try_set_mode(&target, mode, force))).await
     }
 
-    fn check_mutable(&self) -> Result<(), RegistryError> {
+    pub(super) fn check_mutable(&self) -> Result<(), RegistryError> {
         if self.settings.mode_mutability { Ok(()) } else { Err(Denied::ModeImmutable.into()) }
     }
 

@@ -36,10 +36,12 @@ impl ScopeSettings {
         &self.shared.as_ref().unwrap_or(&self.item).global
     }
 
-    /// The target's own configuration as it is in force.
+    /// The target's own configuration as it is in force. `.__GLOBAL` always has one: the server's defaults.
     pub(crate) fn own_in_force(&self) -> Option<Config> {
         let top = self.shared.as_ref().unwrap_or(&self.item).own.config.as_deref().cloned();
-        self.own().config.as_deref().cloned().map(|own| own.completed_by(&top.unwrap_or_default()))
+        let own = self.own().config.as_deref().cloned();
+        own.or_else(|| (self.target == SettingTarget::Global).then(Config::default))
+            .map(|own| own.completed_by(&top.unwrap_or_default()))
     }
 
     /// The content rules; only the top level has some.

@@ -27,17 +27,16 @@ impl Users {
         Self { context: context.clone(), names: Names::new(key::schema_pk(context, id), keys, after, expected) }
     }
 
-    /// The next `count` subjects, each with its highest version that has the id. There are no more if they are fewer.
+    /// The next `count` subjects, each with the version of the id that was written last. There are no more if they are fewer.
     pub async fn take(&mut self, store: &Store, count: usize) -> Result<Vec<Usage>, StoreError> {
         let mut users = Vec::new();
         while users.len() < count {
             self.names.fill(store).await?;
-            let Some(mut item) = self.names.ready.pop_front() else { break };
-            let same = key::usage_prefix(&Usage::decode(&self.context, &item)?.subject);
-            while let Some(higher) = self.names.ready.pop_front_if(|next| next.sort_key().starts_with(&same)) {
-                item = higher;
-            }
-            users.push(Usage::decode(&self.context, &item)?);
+            let Some(first) = self.names.ready.pop_front() else { break };
+            let same = key::usage_prefix(&Usage::decode(&self.context, &first)?.subject);
+            let next = || self.names.ready.pop_front_if(|next| next.sort_key().starts_with(&same));
+            let items: Vec<_> = std::iter::once(first).chain(std::iter::from_fn(next)).collect();
+            users.extend(store.written_last(&self.context, &items).await?);
         }
         Ok(users)
     }

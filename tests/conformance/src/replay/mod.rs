@@ -26,11 +26,11 @@ pub struct Transcripts {
     exceptions: Exceptions,
 }
 
-/// The requests of all transcripts, in the order of their seeds. Those of the key registry come last, because the kept inputs
-/// of a fuzz target name calls by their numbers.
+/// The requests of all transcripts, in the order of their seeds. The files that were added later come last, because the kept
+/// inputs of a fuzz target name calls by their numbers.
 pub fn recorded_requests() -> Result<Vec<Request>> {
     let mut sequences = sequence::load()?;
-    sequences.sort_by_key(|sequence| sequence.file == "keys");
+    sequences.sort_by_key(|sequence| ["keys", "second"].iter().position(|later| sequence.file == *later));
     Ok(sequences.iter().flat_map(|sequence| &sequence.calls).map(request).collect())
 }
 
