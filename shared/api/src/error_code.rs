@@ -31,6 +31,8 @@ pub enum ErrorCode {
     BodyTimeout = 408,
     /// as 40901, if the setting for old clients is on
     LegacyIncompatible = 409,
+    /// the configuration or mode is not as `If-Match` or `If-None-Match` demands
+    PreconditionFailed = 412,
     /// the request body is longer than the limit, or has more values
     BodyTooLarge = 413,
     /// the media type of the body is not JSON

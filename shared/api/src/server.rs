@@ -109,7 +109,7 @@ pub struct Stats {
     #[serde(default)]
     #[cfg_attr(feature = "schemars", schemars(with = "BTreeMap<String, u32>"))]
     pub schemas: BTreeMap<String, u64>,
-    /// Whether the numbers are known to be wrong.
+    /// Whether the numbers may be wrong until `registrar upgrade` has counted them again.
     #[serde(default)]
     pub needs_recount: bool,
     /// The last change or recount that the numbers include.

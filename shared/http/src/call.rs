@@ -20,7 +20,7 @@ use registrar_api::to_json;
 use registrar_formats::json_extent;
 use registrar_formats::json_text::Value;
 use registrar_model::{DatedState, Subject, Version, VersionSpec};
-use registrar_registry::{Paged, Registry, RegistryError, SchemaRequest, Window};
+use registrar_registry::{Paged, Registry, RegistryError, SchemaRequest, SettingStamp, Window};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
@@ -166,11 +166,18 @@ pub(crate) struct Answered {
     pub(crate) next: Option<String>,
     /// The version that the answer is about, unless it is enabled.
     pub(crate) state: Option<StateHeaders>,
+    /// The setting that the answer is about, as it is stored.
+    pub(crate) stamp: Option<SettingStamp>,
 }
 
 impl Answered {
     pub(crate) fn with(body: impl Into<Bytes>) -> Self {
-        Self { body: body.into(), next: None, state: None }
+        Self { body: body.into(), next: None, state: None, stamp: None }
+    }
+
+    /// The same answer with an `ETag` that a conditional write can name.
+    pub(crate) fn stamped(self, stamp: SettingStamp) -> Self {
+        Self { stamp: Some(stamp), ..self }
     }
 
     /// The same answer with the headers that tell the state of its version.

@@ -229,6 +229,10 @@ fn of_registry(error: RegistryError, route: Option<&Route>) -> Refusal {
         Error::Forbidden(what) => (Code::Forbidden, forbidden(&what)),
         Error::KeyNotFound => (Code::NotFound, "No key has this id".to_owned()),
         Error::PolicyChanged(epoch) => (Code::PolicyChanged, format!("The policy has epoch {epoch}; read it again")),
+        Error::PreconditionFailed => (
+            Code::PreconditionFailed,
+            "The setting is not as If-Match or If-None-Match demands; read it again".to_owned(),
+        ),
         Error::Store(error) => return of_store(&error, route),
     };
     Refusal::new(code, message)

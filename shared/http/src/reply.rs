@@ -3,13 +3,14 @@
 use crate::error::{ErrorBody, Refusal};
 use crate::response_headers::add;
 use crate::state_headers::StateHeaders;
-use crate::{AnswerLimit, Delay, HttpOptions, caching, encoding, media_type, request_id};
+use crate::{AnswerLimit, Delay, HttpOptions, caching, encoding, media_type, request_id, web_pages};
 use bytes::Bytes;
 use http::header::{
     ALLOW, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, LINK, VARY, WWW_AUTHENTICATE,
 };
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
+use registrar_registry::SettingStamp;
 use std::time::SystemTime;
 
 #[derive(Clone)]
@@ -19,6 +20,7 @@ pub(crate) struct Reply {
     allow: Option<String>,
     link: Option<String>,
     state: Option<StateHeaders>,
+    stamp: Option<SettingStamp>,
     /// Seconds; 0 for none.
     max_age: u32,
     /// Whether no cache may keep it.
@@ -43,6 +45,7 @@ impl Reply {
             allow: None,
             link: None,
             state: None,
+            stamp: None,
             max_age: 0,
             is_unkept: false,
             is_secret: false,
@@ -99,6 +102,10 @@ impl Reply {
 
     pub(crate) fn state(self, state: Option<StateHeaders>) -> Self {
         Self { state, ..self }
+    }
+
+    pub(crate) fn stamp(self, stamp: Option<SettingStamp>) -> Self {
+        Self { stamp, ..self }
     }
 
     pub(crate) fn max_age(self, seconds: u32) -> Self {
@@ -176,6 +183,10 @@ impl Reply {
         if is_cacheable {
             let seed = self.state.map(StateHeaders::seed);
             caching::describe(&parts.headers, &body, seed, self.max_age, options.gate.is_open(), &mut headers);
+            if let Some(stamp) = self.stamp {
+                caching::add_stamp(&mut headers, stamp);
+                web_pages::expose_tag(&mut headers);
+            }
         }
         if is_cacheable && caching::is_known(&parts.headers, &headers) {
             (self.status, body) = (StatusCode::NOT_MODIFIED, Bytes::new());

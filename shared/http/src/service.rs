@@ -16,7 +16,7 @@ use crate::routes::health::Readiness;
 use crate::routes::rule::Rule;
 use crate::routes::{Params, Route, find};
 use crate::telemetry::Watch;
-use crate::{Access, HttpOptions, Visitor, body, cursor, media_type, path, request_id};
+use crate::{Access, HttpOptions, Visitor, body, caching, cursor, media_type, path, request_id};
 use bytes::{Buf, Bytes};
 use futures_util::FutureExt;
 use http::request::Parts;
@@ -66,7 +66,7 @@ impl HttpService {
     pub async fn prepare(&self) {
         let Shared { options, registry, gate, .. } = &*self.shared;
         if options.gate.only_reports() {
-            tracing::warn!("access is report-only: every call is let through, also without credentials");
+            tracing::warn!("access is report-only: everybody may read and change schemas, also without credentials");
         }
         let begin = async { Ok::<_, Failure>(registry.for_request(&self.deadline()).begin_policy(random()?).await?) };
         if gate.is_some()
@@ -280,13 +280,16 @@ impl HttpService {
         if route.writes {
             registry = self.shared.options.audit.authored(registry, route, caller.as_ref(), &parts.headers);
         }
+        if route.is_conditional {
+            registry = registry.with_precondition(caching::precondition(&parts.headers));
+        }
         let call = || self.call(routed, parts, body.clone(), registry.clone(), caller.clone());
         let answer = match route.run(call()?).await {
             Err(Failure::Registry(RegistryError::Aliased(subject))) => route.run(call()?.at(&subject)).await,
             answer => answer,
         };
         let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
-        let Answered { body, next, state } = answer?;
+        let Answered { body, next, state, stamp } = answer?;
         // It has parsed before. The handler has seen it with the context of the path put in.
         let sent =
             || Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default().only(|name| route.takes(name));
@@ -295,6 +298,7 @@ impl HttpService {
             .max_age(max_age)
             .link(link)
             .state(state)
+            .stamp(stamp)
             .secret(route.is_secret)
             .unkept(route.is_unkept))
     }

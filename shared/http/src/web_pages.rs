@@ -89,6 +89,13 @@ impl AllowedOrigins {
     }
 }
 
+/// Lets a page that may read an answer read its `ETag`, which it needs for `If-Match`.
+pub(crate) fn expose_tag(headers: &mut HeaderMap) {
+    if headers.contains_key(ACCESS_CONTROL_ALLOW_ORIGIN) {
+        add(headers, ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static("etag"));
+    }
+}
+
 fn origin(headers: &HeaderMap) -> Option<&str> {
     headers.get(ORIGIN)?.to_str().ok()
 }

@@ -106,6 +106,8 @@ pub enum RegistryError {
     KeyNotFound,
     /// The policy has this epoch, and not the one that the request names.
     PolicyChanged(u64),
+    /// A configuration or mode is not in the state that the request names.
+    PreconditionFailed,
     /// The table could not be read or written.
     Store(StoreError),
 }

@@ -51,5 +51,6 @@ pub use request::{
 pub use response::{ContextDescription, ListedSchema, Registered, SchemaById, Verdict, VersionedSchema};
 pub use scheduler::{LIGHT_BYTES, Scheduler};
 pub use server_settings::{MAX_REFERENCES, Settings};
+pub use settings::{Precondition, SettingStamp, SettingStates};
 pub use states::{Disabled, StatedVersion, SubjectSummary};
 pub use window::{Cursor, Paged, Window};

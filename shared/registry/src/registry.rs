@@ -2,7 +2,7 @@
 
 use crate::protocol::SubjectLocks;
 use crate::schema::SchemaCache;
-use crate::{AnswerCheck, Permissions, Scheduler, Settings};
+use crate::{AnswerCheck, Permissions, Precondition, Scheduler, Settings};
 use registrar_store::{Deadline, Store};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -29,6 +29,8 @@ pub struct Registry {
     pub(crate) answer_check: Option<Arc<dyn AnswerCheck>>,
     /// `None` if everything is permitted.
     pub(crate) permissions: Option<Arc<Permissions>>,
+    /// `None` if a setting is written whatever its state.
+    pub(crate) precondition: Option<Arc<Precondition>>,
 }
 
 impl Registry {
@@ -48,6 +50,7 @@ impl Registry {
             scheduler: None,
             answer_check: None,
             permissions: None,
+            precondition: None,
         }
     }
 

@@ -21,7 +21,12 @@ pub(super) const SCHEMA_TEXT: &str =
 pub(super) const REQUEST_ID: &str = "An id of the request, which the answer repeats.";
 pub(super) const ANSWERED_ID: &str = "The id in the request, or a random UUID.";
 pub(super) const VARY: &str = "The headers of the request that the answer depends on.";
-pub(super) const ETAG: &str = "A hash of the body as it is sent, for `If-None-Match`.";
+pub(super) const ETAG: &str =
+    "A hash of the body as it is sent, for `If-None-Match`. That of a configuration or mode is also for `If-Match`.";
+pub(super) const IF_MATCH: &str = "The `ETag` of a read of this setting: the write is refused with 412 if what is set here has \
+    changed since. `*` demands that something is set. Only in registrar.";
+pub(super) const IF_NONE_MATCH: &str =
+    "`*`: the write is refused with 412 if something is set here. Only in registrar.";
 pub(super) const NOT_MODIFIED: &str = "`If-None-Match` names the `ETag` that the answer has now.";
 pub(super) const DEPRECATION: &str =
     "`@` and the second since 1970 at which the version stopped being enabled. Absent if it is enabled.";

@@ -37,7 +37,11 @@ pub fn document(answers: Map<String, Value>) -> Result<Value, String> {
         "components": {
             "schemas": parts.schemas.into_json(),
             "responses": parts.responses,
-            "parameters": { "RequestId": request_id_parameter() },
+            "parameters": {
+                "RequestId": header_parameter("X-Request-ID", prose::REQUEST_ID),
+                "IfMatch": header_parameter("If-Match", prose::IF_MATCH),
+                "IfNoneMatch": header_parameter("If-None-Match", prose::IF_NONE_MATCH),
+            },
             "headers": headers(),
             "securitySchemes": {
                 "Basic": { "type": "http", "scheme": "basic" },
@@ -182,6 +186,7 @@ fn errors(route: &Route) -> BTreeMap<u16, BTreeSet<ErrorCode>> {
     codes.extend(route.writes.then_some(Code::MethodNotAllowed));
     codes.extend((route.method != Method::GET).then_some(Code::OtherOrigin));
     codes.extend(route.writes.then_some(Code::Denied));
+    codes.extend(route.is_conditional.then_some(Code::PreconditionFailed));
     codes.extend(route.uses_table.then_some(Code::Store));
     codes.extend(route.timeout.map(|_| Code::Timeout));
     codes.extend(takes_numbers(route).then_some(Code::NotFound));
@@ -219,6 +224,11 @@ fn parameters(route: &Route) -> Result<Value, String> {
         }));
     }
     parameters.extend(route.query.iter().map(|parameter| query_parameter(parameter)));
+    if route.is_conditional {
+        parameters.extend(
+            ["IfMatch", "IfNoneMatch"].map(|name| json!({ "$ref": format!("#/components/parameters/{name}") })),
+        );
+    }
     parameters.push(json!({ "$ref": "#/components/parameters/RequestId" }));
     Ok(Value::Array(parameters))
 }
@@ -253,11 +263,6 @@ fn headers() -> Value {
     })
 }
 
-fn request_id_parameter() -> Value {
-    json!({
-        "name": "X-Request-ID",
-        "in": "header",
-        "description": prose::REQUEST_ID,
-        "schema": { "type": "string" },
-    })
+fn header_parameter(name: &str, meaning: &str) -> Value {
+    json!({ "name": name, "in": "header", "description": meaning, "schema": { "type": "string" } })
 }

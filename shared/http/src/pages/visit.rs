@@ -5,7 +5,7 @@ use crate::error::Failure;
 use crate::reply::Reply;
 use crate::{HttpOptions, HttpService, Peer, Visitor, media_type, request_id};
 use bytes::Bytes;
-use http::header::{CONTENT_TYPE, HeaderValue};
+use http::header::{CONTENT_TYPE, HeaderName, HeaderValue, IF_MATCH, IF_NONE_MATCH};
 use http::request::Parts;
 use http::{Method, Request, Response, Uri};
 use registrar_access::{Action, AuthMethod, Resource};
@@ -22,6 +22,8 @@ pub struct Visit<'a> {
     pub(crate) path: &'a str,
     /// With the deadline of the request.
     pub(crate) registry: Registry,
+    /// The header that makes its calls conditional.
+    pub(crate) condition: Option<(HeaderName, HeaderValue)>,
 }
 
 /// The rights of a visitor at the start of a request. They decide what a page offers; each call is judged by itself.
@@ -94,6 +96,14 @@ impl<'a> Visit<'a> {
         Self { registry: self.registry.without_aliases(), ..self.clone() }
     }
 
+    /// The same visit, whose writes of a setting hold only if it still has this `ETag`, or with `None` if nothing is set.
+    #[must_use]
+    pub fn if_unchanged(&self, tag: Option<&str>) -> Self {
+        // A text that is no header value is no tag of ours, so it matches nothing.
+        let matches = |tag| (IF_MATCH, HeaderValue::from_str(tag).unwrap_or(HeaderValue::from_static("")));
+        Self { condition: Some(tag.map_or((IF_NONE_MATCH, HeaderValue::from_static("*")), matches)), ..self.clone() }
+    }
+
     /// Calls a route as the visitor. `target` is a path with its query, without the base path.
     pub async fn call(&self, visitor: &Visitor, method: Method, target: &str, body: Bytes) -> Response<Bytes> {
         let mut parts = self.parts(visitor);
@@ -101,6 +111,7 @@ impl<'a> Visit<'a> {
             return self.refusal(&parts, Failure::BadRequest("A name is too long".to_owned()));
         };
         (parts.method, parts.uri) = (method, uri);
+        parts.headers.extend(self.condition.clone());
         let watch = self.service.watch(&parts.method, &parts.headers);
         self.admit(body.len()).await;
         let reply = self.service.reply(&parts, body, self.registry.clone(), &watch).await;
@@ -135,7 +146,7 @@ impl<'a> Visit<'a> {
     pub(crate) fn parts(&self, visitor: &Visitor) -> Parts {
         let (mut parts, ()) = Request::new(()).into_parts();
         (parts.method, parts.uri) = (self.request.method.clone(), self.request.uri.clone());
-        for name in [request_id::NAME, http::HeaderName::from_static("x-forwarded-for")] {
+        for name in [request_id::NAME, HeaderName::from_static("x-forwarded-for")] {
             for value in self.request.headers.get_all(&name) {
                 parts.headers.append(&name, value.clone());
             }

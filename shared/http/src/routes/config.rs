@@ -11,7 +11,7 @@ use crate::call::{Answer, Call, json};
 use crate::dto::config::{SentTexts, read};
 use registrar_access::Action;
 use registrar_api as api;
-use registrar_registry::RegistryError;
+use registrar_registry::{RegistryError, SettingStamp};
 
 const GROUP: &str = "Configuration";
 const EXAMPLE: &str = r#"{"compatibility":"FULL"}"#;
@@ -48,12 +48,14 @@ pub(super) static GET: Route = Route::get(
 .errors(&[ConfigNotSet]);
 
 async fn get(call: Call) -> Answer {
-    if call.query.flag(&STORED) {
+    let (config, stamp) = if call.query.flag(&STORED) {
         let (config, _) = call.registry().stored_settings(call.scope().as_ref()).await?;
-        return json(&api::Config::from(&config.ok_or_else(|| RegistryError::ConfigNotSet(call.subject()))?));
-    }
-    let default_to_global = call.query.flag(&DEFAULT_TO_GLOBAL);
-    json(&api::Config::from(&call.registry().config(call.scope().as_ref(), default_to_global).await?))
+        let stamp = SettingStamp::of_config(config.as_ref());
+        (config.ok_or_else(|| RegistryError::ConfigNotSet(call.subject()))?, stamp)
+    } else {
+        call.registry().stamped_config(call.scope().as_ref(), call.query.flag(&DEFAULT_TO_GLOBAL)).await?
+    };
+    Ok(json(&api::Config::from(&config))?.stamped(stamp))
 }
 
 pub(super) static PUT_TOP: Route = Route::put(
@@ -68,6 +70,7 @@ pub(super) static PUT_TOP: Route = Route::put(
         success: Success::json("All members that are set after the change.", Named(api::ConfigUpdateRequest::NAME)),
     },
 )
+.conditional()
 .named_body(api::ConfigUpdateRequest::NAME, EXAMPLE)
 .errors(&[InvalidLevel, Denied, SchemaTooLarge, InvalidRuleSet]);
 
@@ -83,6 +86,7 @@ pub(super) static PUT: Route = Route::put(
         success: Success::json("All members that are set after the change.", Named(api::ConfigUpdateRequest::NAME)),
     },
 )
+.conditional()
 .details("The subject need not exist.")
 .named_body(api::ConfigUpdateRequest::NAME, EXAMPLE)
 .errors(&[InvalidLevel, Denied, InvalidSubject, SchemaTooLarge, InvalidRuleSet]);
@@ -109,6 +113,7 @@ pub(super) static DELETE_TOP: Route = Route::delete(
         success: Success::json("The configuration before the delete.", Named(api::Config::NAME)),
     },
 )
+.conditional()
 .errors(&[Denied]);
 
 pub(super) static DELETE: Route = Route::delete(
@@ -123,6 +128,7 @@ pub(super) static DELETE: Route = Route::delete(
         success: Success::json("The configuration before the delete.", Named(api::Config::NAME)),
     },
 )
+.conditional()
 .errors(&[SubjectNotFound, Denied]);
 
 async fn delete(call: Call) -> Answer {

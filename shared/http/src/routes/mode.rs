@@ -10,7 +10,7 @@ use crate::call::{Answer, Call, json};
 use crate::dto::mode::read;
 use registrar_access::Action;
 use registrar_api as api;
-use registrar_registry::RegistryError;
+use registrar_registry::{RegistryError, SettingStamp};
 
 const GROUP: &str = "Modes";
 const EXAMPLE: &str = r#"{"mode":"READWRITE"}"#;
@@ -49,12 +49,13 @@ pub(super) static GET: Route = Route::get(
 .errors(&[ModeNotSet]);
 
 async fn get(call: Call) -> Answer {
-    if call.query.flag(&STORED) {
+    let (mode, stamp) = if call.query.flag(&STORED) {
         let (_, mode) = call.registry().stored_settings(call.scope().as_ref()).await?;
-        return json(&api::Mode::from(Some(mode.ok_or_else(|| RegistryError::ModeNotSet(call.subject()))?)));
-    }
-    let mode = call.registry().mode(call.scope().as_ref(), call.query.flag(&DEFAULT_TO_GLOBAL)).await?;
-    json(&api::Mode::from(Some(mode)))
+        (mode.ok_or_else(|| RegistryError::ModeNotSet(call.subject()))?, SettingStamp::of_mode(mode))
+    } else {
+        call.registry().stamped_mode(call.scope().as_ref(), call.query.flag(&DEFAULT_TO_GLOBAL)).await?
+    };
+    Ok(json(&api::Mode::from(Some(mode)))?.stamped(stamp))
 }
 
 pub(super) static PUT_TOP: Route = Route::put(
@@ -69,6 +70,7 @@ pub(super) static PUT_TOP: Route = Route::put(
         success: Success::json("The request.", Named(api::ModeUpdateRequest::NAME)),
     },
 )
+.conditional()
 .details(TO_IMPORT)
 .timeout(UPDATE_MODE)
 .query(&[&FORCE_MODE])
@@ -87,6 +89,7 @@ pub(super) static PUT: Route = Route::put(
         success: Success::json("The request.", Named(api::ModeUpdateRequest::NAME)),
     },
 )
+.conditional()
 .details(TO_IMPORT)
 .timeout(UPDATE_MODE)
 .query(&[&FORCE_MODE])
@@ -113,6 +116,7 @@ pub(super) static DELETE_TOP: Route = Route::delete(
         success: Success::json("The mode before the delete.", Named(api::Mode::NAME)),
     },
 )
+.conditional()
 .query(&[&RECURSIVE])
 .errors(&[Denied]);
 
@@ -128,6 +132,7 @@ pub(super) static DELETE: Route = Route::delete(
         success: Success::json("The mode before the delete.", Named(api::Mode::NAME)),
     },
 )
+.conditional()
 .query(&[&RECURSIVE])
 .errors(&[SubjectNotFound, Denied]);
 

@@ -37,6 +37,8 @@ pub struct Route {
     pub(crate) tells_state: bool,
     /// Whether its answers may hold a key in clear.
     pub(crate) is_secret: bool,
+    /// Whether it obeys `If-Match` and `If-None-Match`.
+    pub(crate) is_conditional: bool,
     handler: &'static dyn Handler,
 }
 
@@ -144,6 +146,7 @@ impl Route {
             is_unkept: false,
             tells_state: false,
             is_secret: false,
+            is_conditional: false,
             handler,
         }
     }
@@ -220,6 +223,12 @@ impl Route {
     pub(super) const fn secret(mut self) -> Self {
         self.is_secret = true;
         self.unkept()
+    }
+
+    /// It writes a setting, and obeys `If-Match` and `If-None-Match`.
+    pub(super) const fn conditional(mut self) -> Self {
+        self.is_conditional = true;
+        self
     }
 
     /// Judges the call by the rule, and runs the handler.

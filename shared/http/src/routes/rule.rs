@@ -5,6 +5,7 @@ use crate::call::Call;
 use crate::error::Failure;
 use registrar_access::{Action, Resource, Role};
 use registrar_model::Subject;
+use registrar_registry::Registry;
 
 /// What is judged before the handler runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +53,8 @@ impl Rule {
                 let permanent = call.query.flag(&PERMANENT).then_some(Action::DeletePermanently);
                 let unchecked = call.query.flag(&FORCE_REGISTER).then_some(Action::RegisterUnchecked);
                 let mut actions = [Some(action), permanent, unchecked].into_iter().flatten();
-                actions.try_for_each(|action| registry.demand(action, Resource::Subject(&call.subject())))
+                let judge = if action == Action::ManageDeks { Registry::insist } else { Registry::demand };
+                actions.try_for_each(|action| judge(registry, action, Resource::Subject(&call.subject())))
             }
         }?)
     }

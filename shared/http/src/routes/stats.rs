@@ -21,7 +21,7 @@ pub(super) static GET: Route = Route::get(
         success: Success::json("The numbers.", Named(api::Stats::NAME)),
     },
 )
-.details("The numbers come from counters. Changes through another server may be missing for 10 seconds.")
+.details("The numbers come from counters, which change in the transaction of each write.")
 .unkept();
 
 async fn get(call: Call) -> Answer {

@@ -15,7 +15,14 @@ impl HttpService {
     /// `None` unless the request is for a page.
     pub(super) fn visit<'a>(&'a self, request: &'a Parts, deadline: &Deadline) -> Option<Visit<'a>> {
         let (served, path) = self.shared.options.pages_of(request)?;
-        Some(Visit { service: self, served, request, path, registry: self.shared.registry.for_request(deadline) })
+        Some(Visit {
+            service: self,
+            served,
+            request,
+            path,
+            registry: self.shared.registry.for_request(deadline),
+            condition: None,
+        })
     }
 }
 

@@ -4,7 +4,11 @@ use crate::closed::{Closed, NONE, record};
 use registrar_harness::{TestTable, over_every_table};
 use serde_json::json;
 
-over_every_table!(the_deks_of_another_subject_are_out_of_reach, a_disabled_version_returns_only_with_approval);
+over_every_table!(
+    the_deks_of_another_subject_are_out_of_reach,
+    report_only_lets_nobody_without_the_right_change_a_key,
+    a_disabled_version_returns_only_with_approval
+);
 
 const KEKS: &str = "/dek-registry/v1/keks";
 
@@ -29,6 +33,49 @@ async fn the_deks_of_another_subject_are_out_of_reach(table: TestTable) {
     ] {
         assert_eq!(server.ask(key, &line, &body).await.status(), status, "{line} {body}");
     }
+}
+
+async fn report_only_lets_nobody_without_the_right_change_a_key(table: TestTable) {
+    let closed = Closed::new(table).await;
+    let reporting = closed.beside(&[("ACCESS", "report-only")]);
+    closed.done(&format!("POST {KEKS}"), &json!({"name": "k", "kmsType": "local-kms", "kmsKeyId": "k"})).await;
+    for subject in ["live", "gone"] {
+        closed.done(&format!("POST {KEKS}/k/deks/{subject}"), &json!({"encryptedKeyMaterial": "YQ=="})).await;
+    }
+    closed.done(&format!("DELETE {KEKS}/k/deks/gone"), NONE).await;
+    let keys = async || {
+        let mut read = Vec::new();
+        for path in ["", "/deks/live/versions/-1", "/deks/gone/versions/-1"] {
+            read.push(closed.done(&format!("GET {KEKS}/k{path}?deleted=true"), NONE).await);
+        }
+        read
+    };
+    let (before, viewer) = (keys().await, closed.key(&["viewer"]).await);
+    for (method, path, body) in [
+        ("PUT", "", json!({"doc": "changed"})),
+        ("DELETE", "", json!(null)),
+        ("DELETE", "?permanent=true", json!(null)),
+        ("POST", "/undelete", json!(null)),
+        ("DELETE", "/deks/live", json!(null)),
+        ("DELETE", "/deks/live/versions/1", json!(null)),
+        ("DELETE", "/deks/gone?permanent=true", json!(null)),
+        ("DELETE", "/deks/gone/versions/1?permanent=true", json!(null)),
+        ("POST", "/deks/gone/undelete", json!(null)),
+        ("POST", "/deks/gone/versions/1/undelete", json!(null)),
+        ("POST", "/deks/gone", json!({"encryptedKeyMaterial": "YQ=="})),
+        ("POST", "/deks/live", json!({"encryptedKeyMaterial": "YQ==", "deleted": true})),
+        ("POST", "/deks/live?rewrap=true", json!({"encryptedKeyMaterial": "Yg=="})),
+        ("POST", "/deks/live", json!({"version": 2, "encryptedKeyMaterial": "Yg=="})),
+        ("POST", "/deks", json!({"subject": "live", "version": 2, "encryptedKeyMaterial": "Yg=="})),
+    ] {
+        let line = format!("{method} {KEKS}/k{path}");
+        assert_eq!(reporting.ask(&viewer, &line, &body).await.status(), 403, "{line} {body}");
+    }
+    assert_eq!(keys().await, before);
+    // A producer that has no key of the registry yet can still begin to encrypt.
+    let first =
+        reporting.ask(&viewer, &format!("POST {KEKS}/k/deks/new"), &json!({"encryptedKeyMaterial": "Yg=="})).await;
+    assert_eq!(first.status(), 200);
 }
 
 async fn a_disabled_version_returns_only_with_approval(table: TestTable) {

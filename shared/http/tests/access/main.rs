@@ -4,6 +4,7 @@
 
 mod audit;
 mod closed;
+mod conditional;
 mod credentials;
 mod governance;
 mod hidden;

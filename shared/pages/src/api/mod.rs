@@ -8,7 +8,7 @@ use crate::error::PageError;
 use answers::{StoredVersion, Summary};
 use bytes::Bytes;
 use futures_util::{StreamExt, TryStreamExt, stream};
-use http::header::LINK;
+use http::header::{ETAG, LINK};
 use http::{Method, Response, StatusCode};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use registrar_client::{Call, Transport, calls};
@@ -105,6 +105,25 @@ impl<'a> Api<'a> {
     /// Makes a change whose answer is of no use.
     pub(crate) async fn change(self, method: Method, route: Address, body: Option<Value>) -> Result<(), PageError> {
         self.call(Call::<IgnoredAny>::new(method, route.to_string(), body)).await.map(drop)
+    }
+
+    /// Reads a setting, and its `ETag`.
+    pub(crate) async fn tagged(self, route: Address) -> Result<(Value, String), PageError> {
+        let answer = self.call(Method::GET, &route, Bytes::new()).await?;
+        let tag = answer.headers().get(ETAG).and_then(|tag| tag.to_str().ok()).unwrap_or_default();
+        Ok((read(&answer)?, tag.to_owned()))
+    }
+
+    /// As [`Api::change`], if the setting still has this `ETag`, or with `None` if nothing is set.
+    pub(crate) async fn change_if(
+        self,
+        tag: Option<&str>,
+        method: Method,
+        route: Address,
+        body: Option<Value>,
+    ) -> Result<(), PageError> {
+        let visit = self.visit.if_unchanged(tag);
+        Api { visit: &visit, ..self }.change(method, route, body).await
     }
 
     /// Also of a soft-deleted subject.

@@ -19,6 +19,7 @@ pub(crate) mod register;
 pub(crate) mod relations;
 pub(crate) mod restore;
 pub(crate) mod settings;
+mod shown_setting;
 pub(crate) mod sign_in;
 pub(crate) mod statistics;
 pub(crate) mod subject;

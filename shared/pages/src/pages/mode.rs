@@ -1,5 +1,6 @@
 //! The mode of a scope, which is a part of the page of settings.
 
+use super::shown_setting::{self, ShownSetting};
 use super::{in_force, settings};
 use crate::address::PageName;
 use crate::api::permitted;
@@ -27,11 +28,13 @@ pub(crate) async fn form(page: &Page<'_>, scope: &Subject) -> Result<Markup, Pag
     if !page.visit.settings().mode_mutability || !page.may_change(Action::UpdateMode, Resource::of_scope(scope)) {
         return Ok(Markup::default());
     }
-    let stored = in_force::stored(page, "/mode", scope).await?.as_ref().and_then(mode_in);
+    let shown = ShownSetting::read(page, "/mode", scope).await?;
+    let stored = shown.stored.as_ref().and_then(mode_in);
     let modes = Mode::ALL.iter().filter(|mode| **mode != Mode::Forward || scope.context().is_global());
     let modes = [("", "Not set")].into_iter().chain(modes.map(|mode| (mode.name(), mode.name())));
     let form = html! {
         (hidden("scope", scope))
+        (shown.field())
         div.filters {
             (select("Mode", "mode", stored.map_or("", Mode::name), modes))
             button { "Save the mode" }
@@ -50,7 +53,7 @@ pub(crate) async fn change(page: &Page<'_>) -> Answer {
     let scope = settings::scope(page);
     // Without `force`, IMPORT would delete soft-deleted versions permanently, and nobody would have confirmed that.
     let route = in_force::route_of("/mode", &scope).flag("force", true);
-    match page.api.change(Method::PUT, route, Some(json!({ "mode": page.fields.given("mode") }))).await {
+    match shown_setting::save(page, Method::PUT, route, Some(json!({ "mode": page.fields.given("mode") }))).await {
         Ok(()) => Ok(settings::saved(page, &scope)),
         Err(error) => settings::show(page, Some(error.for_form()?)).await,
     }

@@ -2,6 +2,7 @@
 
 use super::in_force::{self, MEMBERS, MemberKind};
 use super::mode;
+use super::shown_setting::{self, ShownSetting};
 use crate::address::{Address, PageName};
 use crate::api::permitted;
 use crate::error::PageError;
@@ -12,13 +13,12 @@ use crate::html::{command, cut, links};
 use crate::page::{Answer, Page};
 use crate::room;
 use bytes::Bytes;
-use http::{Method, Response, StatusCode};
+use http::{Method, Response};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_formats::json_text::indented;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Map, Value};
-use xxhash_rust::xxh3::xxh3_64;
 
 /// The field `scope`, or else the visitor's context.
 pub(crate) fn scope(page: &Page<'_>) -> Subject {
@@ -31,12 +31,11 @@ pub(crate) fn saved(page: &Page<'_>, scope: &Subject) -> Response<Bytes> {
 
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
     let scope = scope(page);
-    let (in_force, stored) = (in_force::of(page, &scope).await?, in_force::stored(page, "/config", &scope).await?);
+    let (in_force, shown) = (in_force::of(page, &scope).await?, ShownSetting::read(page, "/config", &scope).await?);
     let is_read_only = mode::is_read_only(page, &scope).await?;
     let may_change = page.may_change(Action::UpdateConfig, Resource::of_scope(&scope));
     let rules = if scope.to_string().is_empty() { permitted(content_rules(page).await)? } else { None };
-    let is_repeated =
-        error.is_some() && page.name == PageName::Settings && page.fields.text("shown") == digest(stored.as_ref());
+    let is_repeated = error.is_some() && page.name == PageName::Settings && shown.is_posted(page);
     let mut levels = in_force::levels(&scope);
     levels.extend((!levels.contains(&Subject::parse(""))).then(|| Subject::parse("")));
     Ok(page.show_with(
@@ -59,7 +58,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
                 h2 { "Configuration at this level" }
                 @if is_read_only {
                     p.notice { "The mode is read-only, so the configuration cannot be changed." }
-                } @else { (form(page, &scope, stored.as_ref(), is_repeated)) }
+                } @else { (form(page, &scope, &shown, is_repeated)) }
             }
             @if let Some(rules) = rules {
                 h2 { "Content rules" }
@@ -69,14 +68,9 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
     ))
 }
 
-/// Tells which configuration a form has shown, so that saving it does not undo the change of somebody else.
-fn digest(stored: Option<&Value>) -> String {
-    stored.map(|stored| format!("{:x}", xxh3_64(stored.to_string().as_bytes()))).unwrap_or_default()
-}
-
 /// With `is_repeated` it has what the visitor has entered.
-fn form(page: &Page<'_>, scope: &Subject, stored: Option<&Value>, is_repeated: bool) -> Markup {
-    let text_of = |name: &str| match stored.and_then(|stored| stored.get(name)) {
+fn form(page: &Page<'_>, scope: &Subject, shown: &ShownSetting, is_repeated: bool) -> Markup {
+    let text_of = |name: &str| match shown.stored.as_ref().and_then(|stored| stored.get(name)) {
         _ if is_repeated => page.fields.text(name).to_owned(),
         Some(Value::String(text)) => text.clone(),
         Some(value) => indented(&value.to_string()).trim_end().to_owned(),
@@ -112,7 +106,7 @@ fn form(page: &Page<'_>, scope: &Subject, stored: Option<&Value>, is_repeated: b
         PageName::Settings,
         &html! {
             (hidden("scope", scope))
-            (hidden("shown", &digest(stored)))
+            (shown.field())
             p.muted {
                 "The nearest configuration counts as a whole. "
                 "If it sets no level, the server's default holds, not the level above. "
@@ -142,12 +136,11 @@ pub(crate) async fn change(page: &Page<'_>) -> Answer {
 
 /// Sends only the members that differ: setting an alias needs a right on its target.
 async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
-    let stored = in_force::stored(page, "/config", scope).await?;
-    if page.fields.text("shown") != digest(stored.as_ref()) {
-        let message = "Somebody has changed this configuration since you opened the page. \
-                       Nothing was saved; this is the new one.";
-        return Err(PageError::new(StatusCode::CONFLICT, message));
+    let shown = ShownSetting::read(page, "/config", scope).await?;
+    if !shown.is_posted(page) {
+        return Err(shown_setting::outdated());
     }
+    let stored = shown.stored;
     let (mut update, mut is_empty) = (Map::new(), true);
     for (name, label, kind) in MEMBERS {
         let value = match (page.fields.text(name), kind) {
@@ -163,9 +156,9 @@ async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
     let route = in_force::route_of("/config", scope);
     match (is_empty, stored) {
         // An empty configuration would hide those above it.
-        (true, Some(_)) => page.api.change(Method::DELETE, route, None).await,
+        (true, Some(_)) => shown_setting::save(page, Method::DELETE, route, None).await,
         (true, None) => Ok(()),
-        (false, _) => page.api.change(Method::PUT, route, Some(update.into())).await,
+        (false, _) => shown_setting::save(page, Method::PUT, route, Some(update.into())).await,
     }
 }
 

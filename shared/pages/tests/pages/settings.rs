@@ -1,10 +1,15 @@
 //! Where a setting comes from.
 
 use crate::site::{Browser, NONE, Site, between, words};
-use registrar_harness::{TestTable, over_every_table};
+use registrar_harness::{Point, TestTable, over_every_table};
+use registrar_store::table::Operation;
 use serde_json::json;
 
-over_every_table!(the_source_of_a_setting_is_where_its_value_was_set, a_form_does_not_undo_what_it_has_not_shown);
+over_every_table!(
+    the_source_of_a_setting_is_where_its_value_was_set,
+    a_form_does_not_undo_what_it_has_not_shown,
+    of_two_saves_at_once_only_one_passes
+);
 
 const LEVELS: [&str; 7] = ["", ":.__GLOBAL:", ":.c:", "s", ":.c:s", "other", ":.d:"];
 
@@ -30,7 +35,7 @@ async fn the_source_of_a_setting_is_where_its_value_was_set(table: TestTable) {
         ("s", "mode", "", "s", "Mode READONLY the top level"),
     ] {
         let form = if field == "mode" { "mode" } else { "settings" };
-        let shown = shown_in(&mut browser, saved).await;
+        let shown = shown_in(&mut browser, form, saved).await;
         assert_eq!(
             browser.post(form, &[("scope", saved), ("shown", &shown), (field, value)]).await.status(),
             303,
@@ -48,16 +53,17 @@ async fn the_source_of_a_setting_is_where_its_value_was_set(table: TestTable) {
 }
 
 /// The field by which the form of a scope says what it has shown.
-async fn shown_in(browser: &mut Browser, scope: &str) -> String {
+async fn shown_in(browser: &mut Browser, form: &str, scope: &str) -> String {
     let page = browser.get(&format!("settings?scope={scope}")).await;
-    between(page.body(), "name=\"shown\" value=\"", "\"").unwrap_or_default().to_owned()
+    let heading = if form == "mode" { "Mode at this level" } else { "Configuration at this level" };
+    between(page.body().split_once(heading).unwrap().1, "name=\"shown\" value=\"", "\"").unwrap_or_default().to_owned()
 }
 
 async fn a_form_does_not_undo_what_it_has_not_shown(table: TestTable) {
     let site = Site::new(table).await;
     site.done("PUT /config/s", json!({"compatibility": "FULL"})).await;
     let mut browser = site.signed_in(&["operator"]).await;
-    let shown = shown_in(&mut browser, "s").await;
+    let shown = shown_in(&mut browser, "settings", "s").await;
     site.done("PUT /config/s", json!({"compatibilityGroup": "theirs"})).await;
     let answer = browser.post("settings", &[("scope", "s"), ("shown", &shown), ("compatibilityLevel", "NONE")]).await;
     assert!(answer.status() == 409 && answer.body().contains("value=\"theirs\""));
@@ -65,4 +71,35 @@ async fn a_form_does_not_undo_what_it_has_not_shown(table: TestTable) {
         site.done("GET /config/s", NONE).await,
         json!({"compatibilityLevel": "FULL", "compatibilityGroup": "theirs"})
     );
+}
+
+/// The first save stands before its commit while another process makes the second.
+async fn of_two_saves_at_once_only_one_passes(table: TestTable) {
+    let site = Site::new(table).await;
+    let mut slow = site.signed_in(&["operator"]).await;
+    let mut fast = site.beside(&[]).signed_in(&["operator"]).await;
+    for scope in ["", ":.c:", "s"] {
+        for (form, field, route, lost, saved) in [
+            ("settings", "compatibilityLevel", "config", "NONE", "FULL"),
+            ("settings", "compatibilityLevel", "config", "NONE", "FORWARD"),
+            ("settings", "compatibilityLevel", "config", "", "FULL"),
+            ("mode", "mode", "mode", "READONLY", "IMPORT"),
+            ("mode", "mode", "mode", "READONLY", "READWRITE"),
+        ] {
+            let shown = shown_in(&mut slow, form, scope).await;
+            let [lost_form, saved_form] =
+                [lost, saved].map(|value| [("scope", scope), ("shown", &shown), (field, value)]);
+            let mut stop = site.at.faults.stop_at_nth(Operation::Commit, 1, Point::Before);
+            let second = async {
+                stop.reached().await;
+                let answer = fast.post(form, &saved_form).await;
+                stop.release();
+                answer
+            };
+            let (first, second) = tokio::join!(slow.post(form, &lost_form), second);
+            assert_eq!([first.status(), second.status()], [409, 303], "{scope} {form} {saved}");
+            assert!(first.body().contains("Nothing was saved"));
+            assert_eq!(site.done(&format!("GET /{route}/{scope}"), NONE).await[field], saved);
+        }
+    }
 }

@@ -52,18 +52,31 @@ impl Registry {
         }
     }
 
+    /// As [`Registry::demand`], for a change that `report-only` must not let through whatever its action is.
+    pub fn insist(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
+        if self.has_right(action, resource) { Ok(()) } else { Err(self.denial(action, Some(resource.to_string()))) }
+    }
+
     pub(crate) fn deny(&self, action: Action, resource: Option<String>) -> Result<(), RegistryError> {
-        // A principal that manages KEKs can have the DEK of any subject unwrapped under its own subject.
-        let is_waivable =
-            action.role() != Role::Administrator && !matches!(action, Action::ReadAudit | Action::ManageKeks);
+        // A principal that manages KEKs can have the DEK of any subject unwrapped under its own subject. One that manages DEKs
+        // can make records unreadable for ever.
+        let is_waivable = action.role() != Role::Administrator
+            && !matches!(action, Action::ReadAudit | Action::ManageKeks | Action::ManageDeks);
+        let denial = self.denial(action, resource);
+        if is_waivable && self.permissions().is_some_and(|permissions| permissions.are_waived) {
+            Ok(())
+        } else {
+            Err(denial)
+        }
+    }
+
+    /// Keeps the first denial of the request for the log and the audit.
+    fn denial(&self, action: Action, resource: Option<String>) -> RegistryError {
         let forbidden = Forbidden { action, resource };
         if let Some(permissions) = self.permissions() {
             permissions.denial.get_or_init(|| forbidden.clone());
-            if permissions.are_waived && is_waivable {
-                return Ok(());
-            }
         }
-        Err(RegistryError::Forbidden(forbidden))
+        RegistryError::Forbidden(forbidden)
     }
 
     /// The verdict, enforced or not.

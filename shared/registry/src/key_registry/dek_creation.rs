@@ -50,6 +50,10 @@ impl Registry {
             }
             self.demand(Action::ManageDeks, Resource::Subject(&name.subject.subject()))?;
         }
+        if !state.item.versions.is_empty() {
+            // A further version changes the key that producers encrypt with.
+            self.insist(Action::CreateDek, Resource::Subject(&name.subject.subject()))?;
+        }
         let (encrypted_material, material) = self.material_of(&state, seen, request).await?;
         if let Some(seen) = seen.filter(|seen| seen.encrypted_material == encrypted_material)
             && seen.deleted == request.deleted

@@ -1,7 +1,7 @@
 //! Configurations (rest-api.md §4.5, §6.10). `None` as a target is the top level.
 
 use super::scope_settings::ScopeSettings;
-use super::{SettingTarget, effects};
+use super::{SettingStamp, SettingTarget, effects};
 use crate::protocol::SubjectState;
 use crate::retry::Stop;
 use crate::{Denied, Registry, RegistryError};
@@ -22,10 +22,20 @@ impl Registry {
     /// The configuration set at `target`, or, with `default_to_global`, the one in force there. The level is always filled
     /// in.
     pub async fn config(&self, target: Option<&Subject>, default_to_global: bool) -> Result<Config, RegistryError> {
+        Ok(self.stamped_config(target, default_to_global).await?.0)
+    }
+
+    /// As [`Registry::config`], with the stamp of what is set at `target` in the same read.
+    pub async fn stamped_config(
+        &self,
+        target: Option<&Subject>,
+        default_to_global: bool,
+    ) -> Result<(Config, SettingStamp), RegistryError> {
         let target = SettingTarget::of(target);
         let SettingTarget::Subject(subject) = &target else {
             let settings = self.scope_settings(&target).await?;
-            return self.scope_config(&target, &settings, default_to_global);
+            let stamp = SettingStamp::of_config(settings.own().config.as_deref());
+            return Ok((self.scope_config(&target, &settings, default_to_global)?, stamp));
         };
         let state = self.subject_state(subject).await?;
         if state.head.config.is_none() && !default_to_global && !subject.context().is_global() {
@@ -33,7 +43,7 @@ impl Registry {
         }
         let own = state.head.config.as_deref().cloned().filter(|_| !default_to_global);
         let in_force = || if default_to_global { state.config(&self.settings) } else { Config::default() };
-        Ok(self.with_level(own.unwrap_or_else(in_force)))
+        Ok((self.with_level(own.unwrap_or_else(in_force)), SettingStamp::of_config(state.head.config.as_deref())))
     }
 
     fn scope_config(
@@ -104,6 +114,7 @@ impl Registry {
         let SettingTarget::Subject(subject) = target else {
             let settings = self.scope_settings(target).await?;
             let old = settings.own().config.as_deref().cloned();
+            self.check_config_precondition(old.as_ref())?;
             let new = change(old.clone());
             check_size(new.as_ref())?;
             let changes = new.is_some() || old.is_some();
@@ -122,6 +133,7 @@ impl Registry {
         };
         let state = self.subject_state(subject).await?;
         let old = state.head.config.as_deref().cloned();
+        self.check_config_precondition(old.as_ref())?;
         let new = change(old.clone());
         check_size(new.as_ref())?;
         if new.is_none() && old.is_none() {

@@ -6,8 +6,10 @@ mod contexts;
 mod effects;
 mod mode;
 mod of_empty_name;
+mod precondition;
 mod scope_settings;
 mod stored;
 mod target;
 
+pub use precondition::{Precondition, SettingStamp, SettingStates};
 pub(crate) use target::SettingTarget;

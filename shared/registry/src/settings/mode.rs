@@ -1,7 +1,7 @@
 //! Modes (rest-api.md §4.6, §6.5). `None` as a target is the top level.
 
 use super::config::check_target;
-use super::{SettingTarget, effects};
+use super::{Precondition, SettingStamp, SettingTarget, effects};
 use crate::retry::Stop;
 use crate::{Denied, InvalidMode, Registry, RegistryError};
 use registrar_access::Action;
@@ -10,19 +10,29 @@ use registrar_model::{ContextName, Mode, Subject, Update};
 impl Registry {
     /// The mode set at `target`, or, with `default_to_global`, the one in force there.
     pub async fn mode(&self, target: Option<&Subject>, default_to_global: bool) -> Result<Mode, RegistryError> {
+        Ok(self.stamped_mode(target, default_to_global).await?.0)
+    }
+
+    /// As [`Registry::mode`], with the stamp of what is set at `target` in the same read.
+    pub async fn stamped_mode(
+        &self,
+        target: Option<&Subject>,
+        default_to_global: bool,
+    ) -> Result<(Mode, SettingStamp), RegistryError> {
         let target = SettingTarget::of(target);
-        let own = if let SettingTarget::Subject(subject) = &target {
+        let (own, otherwise) = if let SettingTarget::Subject(subject) = &target {
             let state = self.subject_state(subject).await?;
             let global = subject.context().is_global();
             let in_force = if default_to_global { state.mode() } else { Mode::ReadWrite };
-            state.head.mode.or((default_to_global || global).then_some(in_force))
+            (state.head.mode, (default_to_global || global).then_some(in_force))
         } else {
             let settings = self.scope_settings(&target).await?;
             let always = !matches!(target, SettingTarget::Context(_));
             let inherited = if default_to_global { settings.mode() } else { Mode::ReadWrite };
-            settings.own().mode.or((default_to_global || always).then_some(inherited))
+            (settings.own().mode, (default_to_global || always).then_some(inherited))
         };
-        own.ok_or_else(|| RegistryError::ModeNotSet(target.subject().unwrap_or_else(|| Subject::parse(""))))
+        let not_set = || RegistryError::ModeNotSet(target.subject().unwrap_or_else(|| Subject::parse("")));
+        Ok((own.or(otherwise).ok_or_else(not_set)?, SettingStamp::of_mode(own)))
     }
 
     /// Sets a mode, or removes it. A missing member, `Update::Keep`, is not a mode (42204).
@@ -54,6 +64,7 @@ impl Registry {
     async fn try_set_mode(&self, target: &SettingTarget, mode: Option<Mode>, force: bool) -> Result<(), Stop> {
         let SettingTarget::Subject(subject) = target else {
             let settings = self.scope_settings(target).await?;
+            self.check_mode_precondition(settings.own().mode)?;
             if mode == Some(Mode::Import) && settings.mode() != Mode::Import && !force {
                 self.clear_for_import(target).await?;
             }
@@ -61,6 +72,7 @@ impl Registry {
             return self.change_scope(settings, effects, |part| part.mode = mode).await;
         };
         let state = self.subject_state(subject).await?;
+        self.check_mode_precondition(state.head.mode)?;
         self.sweep_first(subject, &state.head).await?;
         if mode == Some(Mode::Import) && state.mode() != Mode::Import && !force && state.head.total > 0 {
             return self.clear_subject(&state, Mode::Import).await;
@@ -79,8 +91,8 @@ impl Registry {
         let target = SettingTarget::of(target);
         if recursive {
             match &target {
-                SettingTarget::Top => self.delete_modes_within(&ContextName::default_context()).await?,
-                SettingTarget::Context(subject) => self.delete_modes_within(subject.context()).await?,
+                SettingTarget::Top => self.delete_modes_within(&target, &ContextName::default_context()).await?,
+                SettingTarget::Context(subject) => self.delete_modes_within(&target, subject.context()).await?,
                 SettingTarget::Global | SettingTarget::Subject(_) => {}
             }
         }
@@ -102,6 +114,7 @@ impl Registry {
         let SettingTarget::Subject(subject) = target else {
             let settings = self.scope_settings(target).await?;
             let old = settings.own().mode;
+            self.check_mode_precondition(old)?;
             if old.is_some() {
                 self.change_scope(settings, effects::of_mode(target.subject(), old, None), |part| part.mode = None)
                     .await?;
@@ -110,6 +123,7 @@ impl Registry {
         };
         let state = self.subject_state(subject).await?;
         let old = state.head.mode;
+        self.check_mode_precondition(old)?;
         if old.is_some() {
             self.write_settings(
                 &state,
@@ -123,12 +137,17 @@ impl Registry {
     }
 
     /// Subject by subject; a repeated request finishes the work of one that was cut off.
-    async fn delete_modes_within(&self, context: &ContextName) -> Result<(), RegistryError> {
+    async fn delete_modes_within(&self, target: &SettingTarget, context: &ContextName) -> Result<(), RegistryError> {
+        // A precondition is about the mode of the target. One that fails already must leave the other modes alone.
+        if self.precondition.is_some() {
+            self.check_mode_precondition(self.scope_settings(target).await?.own().mode)?;
+        }
+        let unconditional = self.clone().with_precondition(Precondition::default());
         let mut entries = self.store.directory(context, "").await?;
         entries.retain(|entry| entry.has_mode);
         entries.iter().try_for_each(|entry| self.demand_found(Action::UpdateMode, &entry.subject))?;
         for entry in entries {
-            self.delete_own_mode(&SettingTarget::Subject(entry.subject)).await?;
+            unconditional.delete_own_mode(&SettingTarget::Subject(entry.subject)).await?;
         }
         Ok(())
     }

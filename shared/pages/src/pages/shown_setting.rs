@@ -1,0 +1,56 @@
+//! A form of a setting saves only over what it has shown, so that it cannot undo the change of somebody else.
+
+use super::in_force::route_of;
+use crate::address::Address;
+use crate::api::found;
+use crate::error::PageError;
+use crate::html::controls::hidden;
+use crate::page::Page;
+use http::{Method, StatusCode};
+use maud::Markup;
+use registrar_model::Subject;
+use serde_json::Value;
+
+/// Has the `ETag` without its quotes, or is empty if nothing was set.
+const FIELD: &str = "shown";
+
+/// What is set exactly at a scope.
+pub(crate) struct ShownSetting {
+    pub(crate) stored: Option<Value>,
+    tag: String,
+}
+
+impl ShownSetting {
+    /// `setting` is `/config` or `/mode`.
+    pub(crate) async fn read(page: &Page<'_>, setting: &str, scope: &Subject) -> Result<Self, PageError> {
+        let (stored, tag) = found(page.api.tagged(route_of(setting, scope).flag("stored", true)).await)?.unzip();
+        Ok(Self { stored, tag: tag.unwrap_or_default().replace('"', "") })
+    }
+
+    pub(crate) fn field(&self) -> Markup {
+        hidden(FIELD, &self.tag)
+    }
+
+    /// Whether the posted form has shown this.
+    pub(crate) fn is_posted(&self, page: &Page<'_>) -> bool {
+        page.fields.text(FIELD) == self.tag
+    }
+}
+
+/// Writes a setting if it is still as the posted form has shown it. The registry checks that in the transaction.
+pub(crate) async fn save(
+    page: &Page<'_>,
+    method: Method,
+    route: Address,
+    body: Option<Value>,
+) -> Result<(), PageError> {
+    let tag = page.fields.given(FIELD).map(|tag| format!("\"{tag}\""));
+    let saved = page.api.change_if(tag.as_deref(), method, route, body).await;
+    saved.map_err(|error| if error.status == StatusCode::PRECONDITION_FAILED { outdated() } else { error })
+}
+
+pub(crate) fn outdated() -> PageError {
+    let message =
+        "Somebody has changed this setting since you opened the page. Nothing was saved; this is the new one.";
+    PageError::new(StatusCode::CONFLICT, message)
+}

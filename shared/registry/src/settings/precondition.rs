@@ -1,0 +1,83 @@
+//! Writes of a configuration or mode that hold only if the setting is as the client has read it.
+//!
+//! Each attempt judges the setting that it has read, and its transaction has the revision of that read as a condition. So of two
+//! writes that rest on one read, the second is refused.
+
+use crate::{Registry, RegistryError};
+use registrar_model::{Config, Mode};
+use registrar_store::config_fingerprint;
+use std::sync::Arc;
+
+/// Tells apart the values that are set at one target. Values that are filled in or inherited do not count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SettingStamp(pub u64);
+
+impl SettingStamp {
+    /// The stamp of a target at which nothing is set.
+    pub const UNSET: Self = Self(0);
+
+    /// The stamp of a configuration.
+    pub fn of_config(config: Option<&Config>) -> Self {
+        config.map_or(Self::UNSET, |config| {
+            let hash = config_fingerprint(config).0;
+            Self(u64::from_be_bytes(std::array::from_fn(|at| hash[at])).max(1))
+        })
+    }
+
+    /// The stamp of a mode.
+    pub fn of_mode(mode: Option<Mode>) -> Self {
+        let mix = |hash: u64, byte: u8| hash.wrapping_mul(31).wrapping_add(byte.into());
+        mode.map_or(Self::UNSET, |mode| Self(mode.name().bytes().fold(1, mix)))
+    }
+}
+
+/// The states of a setting that a client names.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SettingStates {
+    /// Every state in which something is set.
+    Set,
+    /// The states with these stamps.
+    Stamped(Vec<SettingStamp>),
+}
+
+impl SettingStates {
+    fn include(&self, stamp: SettingStamp) -> bool {
+        match self {
+            Self::Set => stamp != SettingStamp::UNSET,
+            Self::Stamped(stamps) => stamps.contains(&stamp),
+        }
+    }
+}
+
+/// What must hold of a setting for its write to go on.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Precondition {
+    /// It is in one of these states.
+    pub among: Option<SettingStates>,
+    /// It is in none of these.
+    pub outside: Option<SettingStates>,
+}
+
+impl Registry {
+    /// The same registry for a request that writes one configuration or mode under a precondition.
+    #[must_use]
+    pub fn with_precondition(self, precondition: Precondition) -> Self {
+        Self { precondition: (precondition != Precondition::default()).then(|| Arc::new(precondition)), ..self }
+    }
+
+    pub(super) fn check_config_precondition(&self, own: Option<&Config>) -> Result<(), RegistryError> {
+        self.check_precondition(|| SettingStamp::of_config(own))
+    }
+
+    pub(super) fn check_mode_precondition(&self, own: Option<Mode>) -> Result<(), RegistryError> {
+        self.check_precondition(|| SettingStamp::of_mode(own))
+    }
+
+    fn check_precondition(&self, stamp: impl FnOnce() -> SettingStamp) -> Result<(), RegistryError> {
+        let Some(Precondition { among, outside }) = self.precondition.as_deref() else { return Ok(()) };
+        let stamp = stamp();
+        let holds = among.as_ref().is_none_or(|states| states.include(stamp))
+            && outside.as_ref().is_none_or(|states| !states.include(stamp));
+        if holds { Ok(()) } else { Err(RegistryError::PreconditionFailed) }
+    }
+}
