@@ -3,6 +3,7 @@
 Needs boto3, and takes credentials and region from the environment or the profile. It never writes to the source table.
 """
 import argparse
+import contextlib
 import sys
 import time
 from datetime import datetime
@@ -31,10 +32,23 @@ def protect(dynamodb, arguments):
     table = {"TableName": arguments.target}
     print("waiting for %s; if this ends early, run: restore.py protect %s" % (arguments.target, arguments.target), file=sys.stderr)
     dynamodb.get_waiter("table_exists").wait(**table, WaiterConfig={"Delay": 20, "MaxAttempts": 4320})
+    doubt_counts_and_hints(dynamodb, table)
     dynamodb.update_table(**table, DeletionProtectionEnabled=True)
     enable_recovery(dynamodb, table)
     enable_expiry(dynamodb, table)
+    print("run `registrar upgrade --table %s` to make its counts exact and its search fast" % arguments.target, file=sys.stderr)
     print("ExistingTable=" + arguments.target)
+
+
+def doubt_counts_and_hints(dynamodb, table):
+    """A restore may hold a part of a transaction. Until they are rebuilt, /stats says so, and searches read every version."""
+    for pk, sk, change in [
+        ("CNT/0", "B", {"UpdateExpression": "REMOVE ex"}),
+        ("META", "#", {"UpdateExpression": "SET hc = :to", "ExpressionAttributeValues": {":to": {"S": "incomplete"}}}),
+    ]:
+        # A table of an earlier release, or an empty one, lacks the item and claims nothing.
+        with contextlib.suppress(dynamodb.exceptions.ConditionalCheckFailedException):
+            dynamodb.update_item(**table, Key={"pk": {"S": pk}, "sk": {"S": sk}}, ConditionExpression="attribute_exists(pk)", **change)
 
 
 def enable_recovery(dynamodb, table):

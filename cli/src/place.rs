@@ -4,8 +4,9 @@ use crate::arguments::DataPlace;
 use crate::trace::traced;
 use crate::{dynamodb, upgrade};
 use registrar_embedded::{Cached, Folder, ItemCache, Memory};
+use registrar_http::ServerSettings;
 use registrar_store::table::{Table, counted};
-use registrar_store::{Runtime, Store};
+use registrar_store::{Keyring, Runtime, Store};
 use std::fmt;
 use std::sync::Arc;
 
@@ -42,6 +43,20 @@ impl DataPlace {
         };
         checked.map_err(|error| format!("{self}: {error}"))?;
         Ok(opened)
+    }
+
+    /// As [`DataPlace::open`]. A folder also gets the counts and search hints that it lacks, which needs the keys of its contents.
+    pub(crate) async fn open_to_serve(&self, settings: &ServerSettings, keys: Keyring) -> Result<Opened, String> {
+        let opened = self.open(settings.registry.item_cache_bytes, settings.http.replica).await?;
+        let store = opened.store.with_keys(keys);
+        if matches!(self, Self::Folder(_))
+            && !opened.is_read_only
+            && let Err(error) = upgrade::heal_folder(&store, settings.registry.search).await
+        {
+            // A full disk or one damaged item must not keep the schemas from being served.
+            tracing::warn!(%error, "the counts or search hints stay incomplete until the next start");
+        }
+        Ok(Opened { store, ..opened })
     }
 
     /// The same, whatever the layout of the data.

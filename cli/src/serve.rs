@@ -46,7 +46,7 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
     let metrics = telemetry.listen().await?;
     let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
     let opened = tokio::select! {
-        opened = place.open(settings.registry.item_cache_bytes, settings.http.replica) => opened?,
+        opened = place.open_to_serve(&settings, keys) => opened?,
         // The creation of a table may take any time.
         () = signals.wait() => return Ok(()),
     };
@@ -62,8 +62,7 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
         }
         tokio::spawn(audit::keep_copying(opened.store.clone(), file, settings.http.audit.copy_delay_seconds));
     }
-    let registry =
-        Registry::new(opened.store.with_keys(keys), settings.registry).with_scheduler(Arc::new(ThreadScheduler));
+    let registry = Registry::new(opened.store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
     // A second read of an embedded table costs little; one of DynamoDB costs time and money.
     let read_bytes = if matches!(place, DataPlace::Table { .. }) { settings.http.max_bytes_in_flight / 2 } else { 0 };
     let long_work = LongWork::new(&settings.http.transport, read_bytes)
@@ -73,9 +72,9 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
     service.prepare().await;
     let acceptor = Acceptor::new(service, &settings.http, long_work);
     if let Some(metrics) = metrics {
-        tokio::spawn(metrics.serve(store.clone(), acceptor.clone(), may_write));
+        tokio::spawn(metrics.serve(store, acceptor.clone(), may_write));
     }
-    let background = Background::start(store, settings.http.telemetry.traces);
+    let background = Background::start(settings.http.telemetry.traces);
     let scheme = if tls.is_some() { "https" } else { "http" };
     let note = if opened.is_read_only { " (read-only)" } else { "" };
     let ready =

@@ -1,6 +1,7 @@
 //! `registrar upgrade`, and the same at the start of `serve` over a folder.
 
 use crate::arguments::DataPlace;
+use registrar_formats::search::hint_of;
 use registrar_store::{INTENT_LIFETIME, LAYOUT, Layout, Store, StoreError};
 use std::io::Write;
 
@@ -9,7 +10,7 @@ const PART: usize = 1_000;
 /// Items between two lines of the log.
 const LOGGED: usize = 50_000;
 
-/// Upgrades the data, and clears what dead registrations have left. An error is one line.
+/// Upgrades the data, clears what dead registrations have left, and rebuilds search hints and counts. An error is one line.
 pub(crate) async fn command(place: &DataPlace) -> Result<(), String> {
     if matches!(place, DataPlace::Folder(folder) if !folder.is_dir()) {
         return Err(format!("{place} is no folder"));
@@ -20,7 +21,40 @@ pub(crate) async fn command(place: &DataPlace) -> Result<(), String> {
     let cleared = store.clear_intents(INTENT_LIFETIME).await.map_err(failed)?;
     // The upgrade is complete, also if stdout is closed.
     let _ = writeln!(std::io::stdout(), "{place} has layout {LAYOUT} {when}; {cleared} abandoned intents cleared");
+    let hints = store.complete_hints(hint_of).await.map_err(failed)?;
+    let counts = match store.recount().await {
+        Ok(()) => "the counts are exact",
+        // Writers keep a census exact that is so already.
+        Err(StoreError::Exhausted(_)) if !needs_recount(&store).await.map_err(failed)? => "the counts needed no repair",
+        Err(error) => return Err(failed(error)),
+    };
+    let _ = writeln!(std::io::stdout(), "{hints} search hints written or removed; {counts}");
     Ok(())
+}
+
+/// Rebuilds what a folder lacks after an upgrade, or after another program has written to it. Otherwise it reads a few items.
+pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), StoreError> {
+    if needs_recount(store).await? {
+        tracing::info!("counting subjects, versions and schemas");
+        recount_folder(store).await?;
+    }
+    if searches && !store.has_all_hints().await? {
+        tracing::info!("writing the search hints that are missing");
+        store.complete_hints(hint_of).await?;
+    }
+    Ok(())
+}
+
+/// A census that needs a recount is the only sign of another writer, which may have left out hints, too.
+pub(crate) async fn recount_folder(store: &Store) -> Result<(), StoreError> {
+    if needs_recount(store).await? {
+        store.note_missing_hint().await?;
+    }
+    store.recount().await
+}
+
+async fn needs_recount(store: &Store) -> Result<bool, StoreError> {
+    Ok(store.census().await?.needs_recount)
 }
 
 /// Returns whether there was something to upgrade.

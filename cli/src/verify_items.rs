@@ -5,6 +5,7 @@ use crate::arguments::DataPlace;
 use crate::failure::{Exit, Failure};
 use crate::output::{Output, plain};
 use crate::serve::read_keys;
+use crate::upgrade::recount_folder;
 use clap::Args;
 use registrar_formats::search::hint_of;
 use registrar_store::{Counts, Gauge, Store, StoreError, Verification};
@@ -32,7 +33,7 @@ impl ItemFlags {
         Ok(())
     }
 
-    /// Checks the items. A census that differs is shown, and is no finding: every kill of a server may cause that.
+    /// Checks the items. A census that differs is shown, and is no finding: a write during the scan may cause that.
     pub(crate) async fn verify(&self, place: &DataPlace, output: Output) -> Result<(), Failure> {
         let failed = |error| match error {
             StoreError::Locked(_) => format!("{place}: {error}; name the keys with --key-file"),
@@ -43,11 +44,13 @@ impl ItemFlags {
         // A table without a layout stays empty.
         let recounts = self.recount && found.violations.is_empty() && found.items > 0;
         if recounts {
-            store.reset_census(found.counted).await.map_err(failed)?;
+            let is_folder = matches!(place, DataPlace::Folder(_));
+            if is_folder { recount_folder(&store).await } else { store.recount().await }.map_err(failed)?;
         }
         let mut reindexed = None;
         if self.reindex && found.violations.is_empty() {
-            reindexed = Some(store.reindex_all(&found.hints, hint_of).await.map_err(failed)?);
+            let corrected = store.reindex_all(&found.hints, hint_of).await.map_err(failed)?;
+            reindexed = Some(corrected + store.complete_hints(hint_of).await.map_err(failed)?);
         }
         output.print(&answer(&found, recounts, reindexed), &text(&found, recounts, reindexed))?;
         if found.violations.is_empty() {

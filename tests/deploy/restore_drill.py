@@ -14,7 +14,7 @@ from deploy.stack import Stack
 from serve.checks import Checks
 from serve.http_client import Http
 from serve.paths import ROOT
-from serve.process import Serve
+from serve.process import Serve, binary
 
 
 def script(*arguments):
@@ -51,6 +51,11 @@ def drill(checks, endpoint):
         checks.equal(client.get("/subjects/orders/versions/1").json, before, "the restored table has it")
         checks.equal(client.get("/subjects/:.other:s2/versions").status, 404, "later changes are lost")
         checks.equal(register(client, ":.other:new", 5), max(lost) + 1, "no lost id is given out again")
+        for needs_recount in (True, False):
+            stats, found = client.get("/stats").json, [row["subject"] for row in client.get("/search?q=record:F").json]
+            checks.equal((stats["subjects"], stats["needsRecount"], found), (2, needs_recount, ["orders", ":.other:new"]),
+                         "counts and search %s the rebuild" % ("before" if needs_recount else "after"))
+            subprocess.run([binary(), "upgrade", "--table", "restored", "--endpoint", endpoint], check=True, capture_output=True, timeout=120)
     backups = dynamodb.describe_continuous_backups(TableName="restored")["ContinuousBackupsDescription"]
     checks.equal(backups["PointInTimeRecoveryDescription"]["PointInTimeRecoveryStatus"], "ENABLED", "it can be restored in turn")
     checks.true(dynamodb.describe_table(TableName="restored")["Table"]["DeletionProtectionEnabled"], "it cannot be deleted")

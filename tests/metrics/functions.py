@@ -98,20 +98,20 @@ def the_setting_chooses_the_dimensions():
             checks.equal([" ".join(series[2::2]) for series in found if series[1] == "registrar_requests_total"], expected, "level " + level)
 
 
-def a_failed_save_fails_no_request_and_counts_once():
+def a_repeated_commit_counts_once():
     with Engine() as engine:
         create_table(engine, "faults")
         with Function(WRITE, engine, "faults", OPEN) as writer, Function(READ, engine, "faults", OPEN) as reader:
-            for fault, saves in [(None, 1), (THROTTLED, 2), (LOST, 1)]:
+            for fault in (None, THROTTLED, LOST):
                 writer.invoke(*REGISTER)
                 engine.calls.clear()
-                fail_once(engine, "UpdateItem", fault)
-                statuses = [writer.invoke("DELETE", "/subjects/new")[0] for _ in range(3)]
+                fail_once(engine, "TransactWriteItems", fault)
+                writer.invoke("DELETE", "/subjects/new")
                 stats = reader.invoke("GET", "/stats")[1]
-                checks.equal((statuses, engine.calls.count("UpdateItem"), stats["subjects"], stats["deletedSubjects"]),
-                             ([200, 404, 404], saves, 0, 1), "a save with the fault %r" % (fault,))
+                checks.equal((engine.calls.count("UpdateItem"), stats["subjects"], stats["deletedSubjects"], stats["needsRecount"]),
+                             (0, 0, 1, False), "a commit with the fault %r" % (fault,))
 
 
 if __name__ == "__main__":
-    checks.run(each_series_of_the_template_is_written, the_setting_chooses_the_dimensions, a_failed_save_fails_no_request_and_counts_once)
+    checks.run(each_series_of_the_template_is_written, the_setting_chooses_the_dimensions, a_repeated_commit_counts_once)
     checks.finish("metrics of functions")

@@ -8,7 +8,6 @@ use registrar_access::{AuthMethod, Grant, Principal, Role};
 use registrar_client::InProcess;
 use registrar_http::{AccessMode, HttpService, Peer, ServerSettings, service};
 use registrar_registry::Registry;
-use registrar_store::Store;
 
 /// The settings that change an event or a verdict. A mistake in any other must not prevent the recovery from a lock-out.
 const SETTINGS: [&str; 4] =
@@ -17,7 +16,6 @@ const SETTINGS: [&str; 4] =
 pub(crate) struct Owner {
     service: HttpService,
     principal: Principal,
-    store: Store,
 }
 
 impl Owner {
@@ -30,17 +28,13 @@ impl Owner {
         let mut settings = ServerSettings::from_environment(environment).map_err(|error| error.to_string())?;
         settings.http.gate.mode = Some(AccessMode::Keys);
         let registry = Registry::new(place.open(0, false).await?.store, settings.registry);
-        Ok(Self { store: registry.store().clone(), service: service(registry, settings.http), principal })
+        Ok(Self { service: service(registry, settings.http), principal })
     }
 }
 
 impl InProcess for Owner {
     fn answer(&self, mut request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>> {
         request.extensions_mut().insert(Peer { principal: Some(self.principal.clone()), ..Peer::default() });
-        Box::pin(async move {
-            let answer = self.service.answer(request).await;
-            self.store.save_census(crate::telemetry::PATIENCE).await;
-            answer
-        })
+        Box::pin(self.service.answer(request))
     }
 }

@@ -19,7 +19,7 @@ impl Stats {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let Whole { typed: stats, json } = self.flags.open().await?.call(calls::stats().whole()).await?;
         if stats.needs_recount {
-            note("the numbers are wrong; run `registrar verify --recount` with --data or --table");
+            note("the numbers may be wrong; run `registrar upgrade` with --data or --table");
         }
         let rows = [
             ("subjects", json!(stats.subjects)),

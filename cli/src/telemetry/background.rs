@@ -1,16 +1,13 @@
-//! Saving the census and exporting spans beside the requests, and once more at the stop.
+//! Exporting spans beside the requests, and once more at the stop.
 
 use registrar_http::Traces;
-use registrar_store::Store;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 /// The longest wait for one call that no client has asked for.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(5);
-/// A killed process loses the counts of this time.
-const CENSUS_INTERVAL: Duration = Duration::from_secs(10);
+const PATIENCE: Duration = Duration::from_secs(5);
 
 #[derive(Default)]
 pub(crate) struct Background {
@@ -20,9 +17,8 @@ pub(crate) struct Background {
 }
 
 impl Background {
-    pub(crate) fn start(store: Store, traces: Option<Arc<Traces>>) -> Self {
+    pub(crate) fn start(traces: Option<Arc<Traces>>) -> Self {
         let mut background = Self::default();
-        background.repeat(CENSUS_INTERVAL, store, |store| async move { store.save_census(PATIENCE).await });
         if let Some(traces) = traces {
             background.repeat(traces.interval(), traces, |traces| async move { traces.export(PATIENCE).await });
         }

@@ -5,7 +5,7 @@ mod confluent;
 mod endpoint;
 mod prometheus;
 
-pub(crate) use background::{Background, PATIENCE};
+pub(crate) use background::Background;
 
 use crate::arguments::{Arguments, address};
 use clap::Args;

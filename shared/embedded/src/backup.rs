@@ -1,7 +1,7 @@
 //! A consistent copy of a folder, also while a server writes to it.
 
 use crate::data_dir::{DataDir, Format};
-use crate::{OpenError, readers, sql};
+use crate::{OpenError, private, readers, sql};
 use rusqlite::Connection;
 use rusqlite::backup::{Backup, StepResult};
 use std::error::Error;
@@ -32,6 +32,7 @@ pub fn backup(from: &Path, to: &Path) -> Result<u64, OpenError> {
 }
 
 fn copy(source: &Connection, file: &Path) -> Result<u64, Box<dyn Error>> {
+    private::create_database(file)?;
     let mut copy = Connection::open(file)?;
     copy.execute_batch("PRAGMA synchronous = FULL; PRAGMA fullfsync = ON")?;
     // All pages in one step, which is one read. Between steps every write of the server would start the backup again.

@@ -12,6 +12,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use crate::error::OpenError;
+use crate::private;
 
 const LOCK: &str = "lock";
 const FORMAT: &str = "format";
@@ -47,8 +48,9 @@ impl DataDir {
         // Absolute, because `SQLite` takes a relative name such as `file:x` for a URI.
         let dir = std::path::absolute(dir).map_err(|e| OpenError::io(dir, "find the folder", e))?;
         create_durably(&dir)?;
+        private::close_if_empty(&dir);
         let path = dir.join(LOCK);
-        match OpenOptions::new().create(true).truncate(false).write(true).open(&path) {
+        match private::file().create(true).truncate(false).open(&path) {
             Ok(file) => {
                 locked(&dir, file.try_lock())?;
                 Ok(Self { dir, read_only: false, _lock: Some(file) })
@@ -147,7 +149,7 @@ impl DataDir {
     pub(crate) fn write_format(&self) -> Result<(), OpenError> {
         let failed = |e| OpenError::io(&self.dir, "write the format file", e);
         let fresh = self.dir.join(NEW_FORMAT);
-        let mut file = File::create(&fresh).map_err(failed)?;
+        let mut file = private::file().create(true).truncate(true).open(&fresh).map_err(failed)?;
         writeln!(file, "{FORMAT_NAME} {FORMAT_NUMBER}").and_then(|()| file.sync_all()).map_err(failed)?;
         tracing::trace!(step = "format written");
         fs::rename(&fresh, self.dir.join(FORMAT)).map_err(failed)?;
@@ -182,7 +184,7 @@ fn create_durably(dir: &Path) -> Result<(), OpenError> {
         Err(e) => return Err(OpenError::io(dir, "use the folder", e)),
     }
     let missing: Vec<&Path> = dir.ancestors().take_while(|folder| !folder.exists()).collect();
-    fs::create_dir_all(dir).map_err(|e| OpenError::io(dir, "create the folder", e))?;
+    private::create_folder(dir).map_err(|e| OpenError::io(dir, "create the folder", e))?;
     missing
         .iter()
         .filter_map(|folder| folder.parent())

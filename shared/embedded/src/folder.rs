@@ -5,7 +5,7 @@ use crate::fairness::charged;
 use crate::group::Decided;
 use crate::readers::Readers;
 use crate::writer::{self, Plan, Writer};
-use crate::{OpenError, disk, sql, takeover};
+use crate::{OpenError, disk, private, sql, takeover};
 use registrar_store::StoreError;
 use registrar_store::table::{
     Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Scanned, Table, Transaction, Write, limits,
@@ -80,6 +80,7 @@ impl Folder {
 
 fn start_writer(dir: &DataDir) -> Result<Writer, OpenError> {
     let file = dir.database();
+    private::create_database(&file).map_err(|error| OpenError::io(&file, "create the database", error))?;
     // `SQLite` syncs the folder with the first commit to a log, which makes the names of both files durable.
     let db = writer::open(&file).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
     Writer::start(db).map_err(|error| OpenError::io(dir.path(), "start the writer", error))

@@ -16,6 +16,8 @@ mod fairness;
 mod folder;
 mod group;
 mod memory;
+mod other_writers;
+mod private;
 mod readers;
 mod sql;
 mod takeover;

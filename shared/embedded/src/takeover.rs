@@ -4,7 +4,7 @@
 //! any step leaves a folder of 0.1.0, and the next start begins again.
 
 use crate::data_dir::DataDir;
-use crate::{OpenError, readers, sql};
+use crate::{OpenError, private, readers, sql};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use registrar_store::table::{Address, Item, Value};
@@ -77,6 +77,7 @@ fn make_database(dir: &DataDir, copy: &Path) -> Step<u64> {
 }
 
 fn copy_items(dir: &DataDir, copy: &Path) -> Step<()> {
+    private::create_database(copy)?;
     let db = Connection::open(copy)?;
     // An unfinished copy is thrown away, so it needs no journal.
     db.execute_batch("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; BEGIN")?;

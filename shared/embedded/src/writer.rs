@@ -1,7 +1,7 @@
 //! The one thread that writes to a folder. It commits all plans that wait as one group.
 
 use crate::group::{self, Decided};
-use crate::sql;
+use crate::{other_writers, sql};
 use registrar_store::StoreError;
 use registrar_store::table::{Transaction, Write, limits};
 use rusqlite::Connection;
@@ -69,6 +69,7 @@ pub(crate) fn open(file: &Path) -> rusqlite::Result<Connection> {
     let db = Connection::open(file)?;
     db.execute_batch(SETTINGS)?;
     sql::create(&db)?;
+    other_writers::watch(&db)?;
     Ok(db)
 }
 

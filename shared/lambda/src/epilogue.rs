@@ -6,7 +6,7 @@ use registrar_store::{Deadline, Store, TimeLimit};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The time of each of three steps. Together they fit into the reserve of `time`.
+/// The time of each of two steps. Together they fit into the reserve of `time`.
 const PATIENCE: Duration = Duration::from_millis(500);
 
 pub(crate) struct Epilogue {
@@ -15,9 +15,9 @@ pub(crate) struct Epilogue {
 }
 
 impl Epilogue {
-    /// Saves the census if a commit has changed it, and sends metrics and spans. No failure changes the answer.
+    /// Reads the gauges if a commit has changed them, and sends metrics and spans. No failure changes the answer.
     pub(crate) async fn run(&self, store: &Store) {
-        if store.save_census(PATIENCE).await && self.metrics.is_some() {
+        if store.take_census_change() && self.metrics.is_some() {
             match store.for_request(&Deadline::new(TimeLimit::Within(PATIENCE))).census().await {
                 Ok(census) => census.record(),
                 Err(error) => tracing::warn!(%error, "the gauges were not read"),

@@ -27,6 +27,7 @@ pub enum Metric {
     Versions,
     Schemas,
     CensusAsOf,
+    CensusNeedsRecount,
 }
 
 /// How the measurements of a metric combine.
@@ -112,6 +113,12 @@ impl Metric {
                 Gauge,
                 &[],
                 "Time of the last change that the gauges include, since 1970",
+            ),
+            Self::CensusNeedsRecount => (
+                "registrar_census_needs_recount",
+                Gauge,
+                &[],
+                "1 if the gauges may be wrong until `registrar upgrade` runs",
             ),
         };
         Definition { name, kind, labels, help }

@@ -1,9 +1,9 @@
 //! Schema bodies: compressed, and cut into chunks where one item could not hold them.
 
-use crate::codec::{Vault, decode_content, encode_content};
+use crate::codec::{Vault, decode_content, decode_schema_type, encode_content};
 use crate::keyring::{Keyring, SealPlace};
 use crate::{ByteCache, Store, StoreError};
-use registrar_model::{SchemaContent, Sha256Hash};
+use registrar_model::{SchemaContent, SchemaType, Sha256Hash};
 use std::sync::Arc;
 
 /// Largest compressed body that a version row carries itself, so that reading a version is one read.
@@ -70,8 +70,7 @@ impl Store {
         if let Some(plain) = self.shared.bodies.get(&hash) {
             return decode_content(&plain, &vault);
         }
-        let plain = zstd::bulk::decompress(body, expanded_bytes(body))
-            .map_err(|error| StoreError::Broken(format!("a body cannot be expanded: {error}")))?;
+        let plain = expanded(body)?;
         let content = decode_content(&plain, &vault)?;
         // The bodies of a content with sensitive values differ: each is sealed with the key of its time.
         if plain.len() <= KEPT_BYTES && content.metadata.as_ref().is_none_or(|metadata| metadata.sensitive.is_empty()) {
@@ -79,6 +78,16 @@ impl Store {
         }
         Ok(content)
     }
+}
+
+/// The language of the content in a stored body.
+pub(crate) fn type_in_body(body: &[u8]) -> Result<SchemaType, StoreError> {
+    as_plain(body).map_or_else(|| decode_schema_type(&expanded(body)?), decode_schema_type)
+}
+
+fn expanded(body: &[u8]) -> Result<Vec<u8>, StoreError> {
+    zstd::bulk::decompress(body, expanded_bytes(body))
+        .map_err(|error| StoreError::Broken(format!("a body cannot be expanded: {error}")))
 }
 
 /// The room that a body needs, as its frame says.

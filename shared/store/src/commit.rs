@@ -37,6 +37,7 @@ impl Store {
             }
         }
         let events = self.add_events(&mut plan);
+        plan.count(self.runtime().now_millis());
         let counts = plan.counts;
         let outcome = self.send_plan(plan).await?;
         if outcome == Outcome::Committed {

@@ -110,8 +110,12 @@ pub enum Key {
     EventByTime(EventId),
     /// How far the events are copied to the sink of this name.
     EventsCopied(String),
-    /// One shard of the numbers of subjects, versions and schemas.
+    /// One counter of subjects, versions and schemas.
     Census(u8),
+    /// The numbers that the counters lack.
+    CensusBase,
+    /// One shard of the numbers that processes of 0.1.0 save.
+    OldCensus(u8),
     Layout,
 }
 
@@ -164,7 +168,9 @@ impl Key {
             Self::Epoch(copy) => format!("POL/{copy}"),
             Self::EventByTime(id) => events_pk(id.shard()),
             Self::EventsCopied(sink) => format!("EVC/{sink}"),
-            Self::Census(shard) => format!("CNT/{shard}"),
+            Self::Census(counter) => census_pk(counter % SHARDS),
+            Self::CensusBase => census_pk(0),
+            Self::OldCensus(shard) => census_pk(*shard),
             Self::Layout => "META".to_owned(),
         }
     }
@@ -211,6 +217,8 @@ impl Key {
             Self::Dek(name) => [name.subject.as_str(), NAME_END, name.algorithm.name()].concat(),
             Self::ListedKey(id) | Self::KeyUse(id) => id.to_string(),
             Self::Event(_, id) | Self::EventByTime(id) => format!("{EVENT_PREFIX}{id}"),
+            Self::Census(counter) => format!("C#{counter:03}"),
+            Self::CensusBase => "B".to_owned(),
             Self::KeyCopy(..)
             | Self::Policy
             | Self::Epoch(_)
@@ -221,7 +229,7 @@ impl Key {
             | Self::Share(..)
             | Self::Chunk(..)
             | Self::Resource(_)
-            | Self::Census(_)
+            | Self::OldCensus(_)
             | Self::Layout => "#".to_owned(),
         }
     }
@@ -311,6 +319,16 @@ pub(crate) fn namesake_pk(name: &str) -> String {
 
 pub(crate) fn events_pk(shard: u32) -> String {
     format!("EV/{shard}")
+}
+
+pub(crate) fn census_pk(shard: u8) -> String {
+    format!("CNT/{shard}")
+}
+
+/// The counter of the census for a subject. Subjects with one counter also check one copy of the settings ([`Scope::copy_for`]), so
+/// the counters add no conflict between registrations.
+pub(crate) fn counter_of(subject: &Subject) -> u8 {
+    fnv1a(subject.to_string().as_bytes()).to_le_bytes()[0]
 }
 
 pub(crate) fn intent_pk(shard: u8) -> String {

@@ -3,7 +3,7 @@
 use crate::attributes::{Attributes, number};
 use crate::key::{COPIES, Key, Scope};
 use crate::table::{Change, Item, Outcome, Test, Value, Write};
-use crate::{Store, StoreError};
+use crate::{Store, StoreError, census, hint_coverage};
 use registrar_model::ContextName;
 
 /// The layout that this version reads and writes.
@@ -11,9 +11,6 @@ pub const LAYOUT: u64 = 2;
 pub(crate) const NUMBER: &str = "layout";
 /// How many parts of the table an upgrade has done; absent once it has ended.
 pub(crate) const UPGRADED: &str = "up";
-
-/// Marks a table whose census began when it was empty.
-pub(crate) const COUNTED: &str = "cs";
 
 /// The state of a table that this version can use or upgrade.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,8 +61,11 @@ impl Store {
 
 fn first_items() -> Vec<Write> {
     let absent = |key: Key, change| Write { address: key.address(), change, tests: vec![Test::Absent] };
-    let layout = absent(Key::Layout, Change::Put(vec![attribute(), (COUNTED, Value::Flag(true))]));
-    guard_items().map(|key| absent(key, Change::Put(vec![attribute()]))).chain([layout]).collect()
+    let layout = absent(Key::Layout, Change::Put(vec![attribute(), hint_coverage::complete()]));
+    guard_items()
+        .map(|key| absent(key, Change::Put(vec![attribute()])))
+        .chain([layout, absent(Key::CensusBase, census::first_base())])
+        .collect()
 }
 
 /// The items of which every transaction checks one.

@@ -1,6 +1,7 @@
 //! Strongly consistent reads of single items, in batches.
 
 use crate::attributes::wrong;
+use crate::blob::type_in_body;
 use crate::codec::{Vault, decode_versions};
 use crate::items::head::PURGED;
 use crate::items::{
@@ -11,7 +12,7 @@ use crate::keyring::{Keyring, SealPlace};
 use crate::table::{Address, Consistency, Fault, Found, Item, limits};
 use crate::{ProtocolStep, Store, StoreError, attributes::Attributes};
 use futures_util::future::Either;
-use registrar_model::{ContextName, SchemaContent, SchemaId, Sha256Hash, Subject, Version};
+use registrar_model::{ContextName, SchemaContent, SchemaId, SchemaType, Sha256Hash, Subject, Version};
 use std::collections::HashMap;
 
 /// Items as read, by their key. Each was current at some moment of the call, not all at the same one.
@@ -167,6 +168,19 @@ impl Store {
     pub async fn schema(&self, context: &ContextName, id: SchemaId) -> Result<Option<SchemaItem>, StoreError> {
         let Some(item) = self.get(&Key::Schema(context.clone(), id)).await? else { return Ok(None) };
         self.schema_of(&item).await
+    }
+
+    /// The language of an id. It needs no key for sealed values.
+    pub(crate) async fn schema_type(
+        &self,
+        context: &ContextName,
+        id: SchemaId,
+    ) -> Result<Option<SchemaType>, StoreError> {
+        let Some(item) = self.get(&Key::Schema(context.clone(), id)).await? else { return Ok(None) };
+        let SchemaHead { hash, chunks, body, .. } = SchemaHead::decode(&item)?;
+        let Some(chunks) = chunks else { return type_in_body(body.ok_or_else(|| wrong(BODY, None))?).map(Some) };
+        let addresses: Vec<Address> = chunks.keys(hash).iter().map(Key::address).collect();
+        self.joined(&addresses, Consistency::Strong).await?.map(|body| type_in_body(&body)).transpose()
     }
 
     async fn schema_of(&self, item: &Item) -> Result<Option<SchemaItem>, StoreError> {

@@ -4,20 +4,20 @@
 //! that removes the row. The store does not know what its tokens mean.
 
 use crate::attributes::{Attributes, binary, number};
-use crate::items::head::REVISION;
+use crate::items::head::{PURGE_REVISION, REVISION};
 use crate::key::{self, Key, NAME_END, unescape};
 use crate::plan::{Guard, GuardName, Plan};
+use crate::scan::SIDE_BY_SIDE;
 use crate::table::{Change, Edit, Item, Outcome, Range, Test};
 use crate::verify::subject_of;
-use crate::{Deadline, Items, PlanName, ProtocolStep, Store, StoreError, TimeLimit, VersionRow};
+use crate::{Items, PlanName, ProtocolStep, Store, StoreError, VersionRow};
+use futures_util::future::try_join_all;
 use registrar_model::{ContextName, SchemaContent, Sha256Hash, Subject};
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
 const TOKENS: &str = "tk";
 /// Most hints that one transaction repairs.
 const GROUP: usize = 90;
-const SUBJECT_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 
 /// Makes the tokens of a content.
 pub type HintMaker = fn(&SchemaContent) -> Vec<u8>;
@@ -36,19 +36,47 @@ pub struct HintGaps {
 impl HintGaps {
     /// Compares the keys of all items of a table.
     pub fn of(items: &Items) -> Self {
-        let (mut gaps, mut wanted) = (Self::default(), BTreeSet::new());
+        let mut finder = GapFinder::default();
         for address in items.keys() {
-            let digits = address.1.strip_prefix("L#").and_then(|hash| hash.get(..key::HINT_DIGITS));
-            if let Some((digits, subject)) = digits.and_then(|digits| Some((digits, subject_of(address)?))) {
-                wanted.insert((hints_pk(&subject), key::search_hints_of(subject.name()) + digits));
-                gaps.subjects.insert(subject);
-            }
+            finder.note(address);
         }
-        for (address, subject) in items.keys().filter_map(|address| Some((address, hinted_subject(address)?))) {
-            gaps.stale += usize::from(!wanted.remove(address));
-            gaps.subjects.insert(subject);
+        let count =
+            |wanted: Presence| finder.hints.values().flat_map(BTreeMap::values).filter(|&&is| is == wanted).count();
+        let (missing, stale) = (count(Presence { row: true, hint: false }), count(Presence { row: false, hint: true }));
+        Self { missing, stale, subjects: finder.hints.into_keys().collect() }
+    }
+}
+
+/// Compares hints with lookup rows by their keys, which may come in any order.
+#[derive(Debug, Default)]
+pub(crate) struct GapFinder {
+    /// By the digits of the hash.
+    hints: BTreeMap<Subject, BTreeMap<String, Presence>>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Presence {
+    row: bool,
+    hint: bool,
+}
+
+impl GapFinder {
+    pub(crate) fn note(&mut self, address: &(String, String)) {
+        let digits = address.1.strip_prefix("L#").and_then(|hash| hash.get(..key::HINT_DIGITS));
+        if let Some((digits, subject)) = digits.and_then(|digits| Some((digits, subject_of(address)?))) {
+            self.presence(subject, digits).row = true;
+        } else if let Some((subject, (_, digits))) = hinted_subject(address).zip(address.1.rsplit_once(NAME_END)) {
+            self.presence(subject, digits).hint = true;
         }
-        Self { missing: wanted.len(), ..gaps }
+    }
+
+    fn presence(&mut self, subject: Subject, digits: &str) -> &mut Presence {
+        self.hints.entry(subject).or_default().entry(digits.to_owned()).or_default()
+    }
+
+    pub(crate) fn subjects_with_gaps(&self) -> Vec<&Subject> {
+        let has_gap = |hints: &BTreeMap<String, Presence>| hints.values().any(|is| is.row != is.hint);
+        self.hints.iter().filter(|(_, hints)| has_gap(hints)).map(|(subject, _)| subject).collect()
     }
 }
 
@@ -68,9 +96,14 @@ impl Store {
 
     /// Repairs the hints of every subject of a verification, and returns how many it has written or removed.
     pub async fn reindex_all(&self, gaps: &HintGaps, hint_of: HintMaker) -> Result<usize, StoreError> {
+        self.reindex_each(gaps.subjects.iter().collect(), hint_of).await
+    }
+
+    pub(crate) async fn reindex_each(&self, subjects: Vec<&Subject>, hint_of: HintMaker) -> Result<usize, StoreError> {
         let mut changed = 0;
-        for subject in &gaps.subjects {
-            changed += self.for_request(&Deadline::new(SUBJECT_TIME)).reindex(subject, hint_of).await?;
+        for group in subjects.chunks(SIDE_BY_SIDE) {
+            let each = group.iter().map(|subject| async move { self.for_step().reindex(subject, hint_of).await });
+            changed += try_join_all(each).await?.into_iter().sum::<usize>();
         }
         Ok(changed)
     }
@@ -80,13 +113,15 @@ impl Store {
     pub async fn reindex(&self, subject: &Subject, hint_of: HintMaker) -> Result<usize, StoreError> {
         let (mut changed, mut budget) = (0, self.retry_budget());
         'attempt: loop {
-            let head = self.head(subject).await?;
+            // The head is not decoded, since its configuration may be sealed.
+            let head = self.get(&Key::Head(subject.clone())).await?;
+            let revision = head.as_ref().map_or(Ok(0), |head| Attributes::of(head).count(REVISION))?;
             // The rows of a permanent delete need no hints, and a writer must not pass its sweep.
-            if head.purge_revision.is_some() {
+            if head.is_some_and(|head| head.get(PURGE_REVISION).is_some()) {
                 return Ok(changed);
             }
             let repairs = self.repairs(subject, hint_of).await?;
-            for (group, revision) in repairs.chunks(GROUP).zip(head.revision..) {
+            for (group, revision) in repairs.chunks(GROUP).zip(revision..) {
                 let mut plan = Plan::new(PlanName::Reindex);
                 let seen = Guard::new(GuardName::HeadRevision, Test::Counts(REVISION, revision));
                 let raised = Change::Update(vec![Edit::Set(REVISION, number(revision + 1))]);
@@ -112,11 +147,14 @@ impl Store {
         let mut repairs = Vec::new();
         for (equality, mut row) in contents {
             let old = stored.remove(&*Key::SearchHint(subject.clone(), equality).sk());
-            if !self.expand(&mut row)? {
-                row.content = self.schema(subject.context(), row.id).await?.map(|schema| schema.content);
-            }
+            let tokens = match self.content_of(subject, &mut row).await {
+                Ok(()) => row.content.as_ref().map(hint_of),
+                // Without the key of a sealed value, the content keeps its hint or gets one that rules nothing out.
+                Err(StoreError::Locked(_)) => old.is_none().then(Vec::new),
+                Err(error) => return Err(error),
+            };
             // Without a content, another writer has deleted the version.
-            let Some(tokens) = row.content.as_ref().map(hint_of) else { continue };
+            let Some(tokens) = tokens else { continue };
             if old.is_none_or(|old| tokens_of(old) != Ok(&tokens)) {
                 repairs.push((equality, put(tokens)));
             }
@@ -125,6 +163,13 @@ impl Store {
             repairs.push((hash_in(sort_key)?, Change::Delete));
         }
         Ok(repairs)
+    }
+
+    async fn content_of(&self, subject: &Subject, row: &mut VersionRow) -> Result<(), StoreError> {
+        if !self.expand(row)? {
+            row.content = self.schema(subject.context(), row.id).await?.map(|schema| schema.content);
+        }
+        Ok(())
     }
 }
 

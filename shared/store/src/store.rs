@@ -2,7 +2,6 @@
 
 use crate::access::Proviso;
 use crate::blob::Bodies;
-use crate::census::Unsaved;
 use crate::configs::Configs;
 use crate::deadline::Deadline;
 use crate::protocol_guard::ProtocolGuard;
@@ -11,6 +10,7 @@ use crate::{Author, Keyring, Runtime, TimeLimit};
 use registrar_model::{IdRange, SchemaContent, Sha256Hash};
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 /// The time of a handle that is for no request: for the whole start of a process. A new table takes some seconds.
@@ -40,7 +40,8 @@ pub(crate) struct Shared {
     pub(crate) ids: IdRange,
     pub(crate) bodies: Arc<Bodies>,
     pub(crate) configs: Arc<Configs>,
-    pub(crate) unsaved: Arc<Unsaved>,
+    /// Whether a commit has changed the census since that was last asked.
+    pub(crate) has_counted: Arc<AtomicBool>,
     pub(crate) exact_hash: Option<fn(&SchemaContent) -> Sha256Hash>,
     pins_per_commit: usize,
     pub(crate) dropped: BTreeSet<ProtocolGuard>,
@@ -62,7 +63,7 @@ impl Store {
                 ids,
                 bodies,
                 configs,
-                unsaved: Arc::default(),
+                has_counted: Arc::default(),
                 exact_hash,
                 pins_per_commit,
                 dropped,

@@ -52,7 +52,6 @@ def a_long_answer_is_read_once():
     calls = {}
     for length in (30_000, 100_000):
         with Engine() as engine, Serve(*engine.arguments("once-%d" % length), env=CREDENTIALS) as server:
-            # The process that registers saves the census some seconds later, so it is another one.
             with Serve(*engine.arguments("once-%d" % length), env=CREDENTIALS) as writer:
                 Http(writer.url).post("/subjects/s/versions", schema("x" * length))
             for path in paths:

@@ -101,6 +101,9 @@ def backup_beside_writers():
             progress.release()
 
     with tempfile.TemporaryDirectory() as work, Serve(*ANY, "--data", work + "/data") as server:
+        # A folder is private until its owner lets the user of the backup read it.
+        for path in [Path(work, "data"), *Path(work, "data").iterdir()]:
+            path.chmod(0o755 if path.is_dir() else 0o644)
         with ThreadPoolExecutor() as pool:
             writers = [pool.submit(write, server.url, writer) for writer in range(4)]
             checks.true(all(progress.acquire(timeout=60) for _ in range(200)), "writers are at work")

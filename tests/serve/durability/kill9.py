@@ -1,12 +1,13 @@
 """`kill -9` of a server that eight clients write to, fifty times over one data folder, or as often as an argument says.
 
 Each client has subjects of its own (registrations of new, existing and deleted contents, with references, imports; soft and
-permanent deletes of versions and subjects; configurations). So their state is known up to the client's one request without an
+permanent deletes of versions and subjects; configurations; drafts, states, undeletes and DEKs). So their state is known up to the client's one request without an
 answer (`owned.py`). All clients also register into the same subjects, and the same contents at once. The moment of each kill is a
 random number of acknowledgements, so that it is during the writes on a machine of any speed.
 
 After each restart the writes of the round are compared, and every few rounds the whole registry: every acknowledged write is
 there, no id or version is there twice, no id ever means two contents, and each change has its audit event once (`trail.py`).
+The counts are exact after each restart, and the search finds every version.
 """
 import http.client
 import os
@@ -18,8 +19,10 @@ import threading
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from governed import Governed
 from owned import Owned, fits, record
 from serve.checks import Checks
+from serve.derived import wrong_counts, wrong_search
 from serve.process import Serve
 from serve.http_client import Http, segment
 from trail import Trail
@@ -42,6 +45,7 @@ class Client:
         self.owned = [Owned("own-%d/%d" % (number, i), "own") for i in range(3)]
         self.owned += [Owned(":.ctx%d:own" % (number % 3), "own") for _ in range(number < 3)]
         self.owned += [Owned("ref-%d" % number, "ref"), Owned("imp-%d" % number, "imp", iter(self.import_ids()))]
+        self.owned += [Governed("governed-%d/%d" % (number, i)) for i in range(2)]
         self.touched, self.pending = [], None
 
     def import_ids(self):
@@ -97,7 +101,7 @@ class Round:
         answer = wire.send(step.method, step.path, step.body, {"X-Request-ID": step.request_id})
         client.pending = None
         if self.counted(answer, "%s %s" % (step.method, step.path)):
-            state = step.answered(answer.json)
+            state = step.answered(answer.json if answer.body else None)
             if state is None:
                 self.wrong.append("%s %s in state %r: %r" % (step.method, step.path, owned.state, answer))
             else:
@@ -106,13 +110,13 @@ class Round:
 
     def counted(self, answer, what):
         with self.lock:
-            if answer.status == 200:
+            if answer.status in (200, 204):
                 self.acks += 1
             else:
                 self.wrong.append("%s: %r" % (what, answer))
             if self.acks >= self.target or self.wrong:
                 self.enough.set()
-        return answer.status == 200
+        return answer.status in (200, 204)
 
 
 class Survey:
@@ -143,6 +147,7 @@ class Survey:
 
     def after(self, wire, round_):
         """The writes of one round."""
+        self.lost += wrong_counts(wire)
         for step, has_changed in round_.answered:
             self.trail.note(step, has_changed, is_answered=True)
         for client in self.clients:
@@ -162,6 +167,7 @@ class Survey:
             for owned in client.owned:
                 self.own(wire, owned)
         rows = everything(wire)
+        self.lost += wrong_search(wire)
         self.lost += ["acknowledged, but gone: %r" % (row,) for row in self.shared - set(rows)]
         self.lost += ["version twice: %s %d" % pair for pair in repeated((row[0], row[1]) for row in rows)]
         shared = [row for row in rows if row[0].startswith(("busy", "twin"))]
@@ -204,9 +210,10 @@ def prepare(wire, checks):
     texts = {"schema": record("Base", "b").replace('"Base"', '"Base","namespace":"test"')}
     done = [wire.put("/config", {"compatibility": "NONE"}), wire.post("/subjects/base/versions", texts)]
     done += [wire.put("/mode/imp-%s" % name, {"mode": "IMPORT"}) for name in ["first", *range(CLIENTS)]]
+    done.append(wire.post("/dek-registry/v1/keks", {"name": "kek", "kmsType": "local-kms", "kmsKeyId": "kek"}))
     done.append(wire.post("/subjects/imp-first/versions",
                           {"schema": record("First", "x"), "version": 1, "id": FIRST_IMPORT}))
-    checks.equal([answer.status for answer in done], [200] * len(done), "config, base schema and modes are set")
+    checks.equal([answer.status for answer in done], [200] * len(done), "config, base schema, modes and KEK are set")
 
 
 def main():

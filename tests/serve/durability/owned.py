@@ -26,7 +26,7 @@ class Step:
 
     def __init__(self, method, path, body, state, expect):
         self.method, self.path, self.body, self.state, self.expect = method, path, body, state, expect
-        self.request_id = str(uuid.uuid4())
+        self.request_id, self.events = str(uuid.uuid4()), 1
 
     def answered(self, body):
         """The state after an answer; None if the answer is wrong."""

@@ -11,7 +11,7 @@ class Trail:
     def note(self, step, has_changed, is_answered):
         """Setting the level that a subject has is a write, too, but no read shows whether it was made."""
         if has_changed or step.method != "PUT":
-            self.counts[step.request_id] = {int(has_changed)}
+            self.counts[step.request_id] = {step.events * has_changed}
         else:
             self.counts[step.request_id] = {1} if is_answered else {0, 1}
 

@@ -23,7 +23,7 @@ async fn a_sound_table_has_no_violation_and_only_a_recount_writes(table: TestTab
     let (before, found) = (at.audit.items().await, verify(&at).await);
     assert_eq!((found.violations, found.unfinished.len(), found.stored.needs_recount), (Vec::new(), 1, true));
     assert_eq!(at.audit.items().await, before);
-    at.store.reset_census(found.counted).await.unwrap();
+    at.store.recount().await.unwrap();
     let stats = ask(&at, "GET /stats", &json!(null)).await.into_body();
     let versions = ask(&at, "GET /schemas?subjectPrefix=:*:", &json!(null)).await.into_body();
     assert_eq!(json!([stats["versions"], stats["needsRecount"]]), json!([versions.as_array().unwrap().len(), false]));
@@ -31,8 +31,7 @@ async fn a_sound_table_has_no_violation_and_only_a_recount_writes(table: TestTab
         ask(&at, line["call"].as_str().unwrap(), &line["body"]).await;
         let found = verify(&at).await;
         assert_eq!(found.violations, [""; 0], "{line}");
-        assert_eq!(found.stored.needs_recount, found.stored.counts != found.counted, "{line}");
-        at.store.reset_census(found.counted).await.unwrap();
+        assert_eq!((found.stored.needs_recount, found.stored.counts), (false, found.counted), "{line}");
     }
 }
 

@@ -47,7 +47,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                     code { "--table" }
                     ":"
                 }
-                (code::plain("Command", "registrar verify --recount"))
+                (code::plain("Command", "registrar upgrade"))
             }
             ul.numbers {
                 @for (label, count, address) in numbers {
@@ -60,7 +60,6 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                     }
                 }
             }
-            p.muted { "The numbers come from counters, which follow a change within seconds." }
             h2 { "Schemas by language" }
             ({
                 chart::rows(

@@ -7,7 +7,7 @@ use crate::{Registry, RegistryError};
 use registrar_model::Subject;
 use registrar_store::{DeletedRow, Head, ProtocolStep, StoreError, VersionRow, end_purge, sweep_rows};
 
-/// Most actions of one sweep transaction, of the 100 that DynamoDB takes. The rest is for the guard item.
+/// Most actions of one sweep transaction, of the 100 that DynamoDB takes. The rest is for the guard item and the census.
 const ROOM: usize = 90;
 /// Row, usage, lookup, search hint, fingerprint or further id, share, schema, guid.
 const ACTIONS_PER_ROW: usize = 8;

@@ -6,7 +6,7 @@ use crate::registry::SIDE_BY_SIDE;
 use crate::scheduler::content_bytes;
 use crate::window::Collector;
 use crate::{Paged, Registry, RegistryError, SchemasQuery, Window};
-use futures_util::future::try_join_all;
+use futures_util::future::{try_join, try_join_all};
 use registrar_formats::search::{Matches, PathSteps, SearchTerms};
 use registrar_model::{ContextName, JavaString, SchemaId, SchemaType, Subject, SubjectPrefix, Version};
 use registrar_store::{HintedSubject, SearchHints, StoreError};
@@ -62,6 +62,8 @@ struct SearchPage<'a> {
     query: &'a SearchQuery,
     found: Collector<FoundVersion>,
     effort: usize,
+    /// Whether every version has its hint. If not, each version is read.
+    has_all_hints: bool,
 }
 
 impl Registry {
@@ -70,8 +72,10 @@ impl Registry {
     pub async fn search_versions(&self, query: &SearchQuery) -> Result<Paged<FoundVersion>, RegistryError> {
         // The sizes of the candidates are not known before.
         self.admit_long().await;
-        let mut page = SearchPage { registry: self, query, found: Collector::new(&query.window), effort: 0 };
-        for context in self.searched_contexts(query).await? {
+        let (contexts, has_all_hints) = try_join(self.searched_contexts(query), self.store.has_all_hints()).await?;
+        let mut page =
+            SearchPage { registry: self, query, found: Collector::new(&query.window), effort: 0, has_all_hints };
+        for context in contexts {
             Box::pin(page.search_context(&context)).await?;
             if page.is_complete() {
                 break;
@@ -120,7 +124,8 @@ impl SearchPage<'_> {
         }
         self.effort += CONTEXT_EFFORT;
         let cursor = query.window.after_subject().filter(|subject| subject.context() == context);
-        let mut hints = SearchHints::new(context, &among, cursor.map(Subject::name));
+        let hints_of = if self.has_all_hints { SearchHints::new } else { SearchHints::ruling_nothing_out };
+        let mut hints = hints_of(context, &among, cursor.map(Subject::name));
         let mut candidates = Vec::new();
         while let Some(hinted) = hints.next(&registry.store, |name, hint| query.terms.may_match(name, hint)).await? {
             let subject = hinted.subject.clone();

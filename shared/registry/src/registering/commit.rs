@@ -18,9 +18,9 @@ use registrar_store::{
 };
 
 /// Most actions of a registration, besides those for replaced versions and for references with version −1.
-const OTHER_ACTIONS: usize = 22;
+const OTHER_ACTIONS: usize = 23;
 /// An import may also close 16 shares, and remove a schema with its chunks and its search hint.
-const OTHER_ACTIONS_OF_IMPORT: usize = 53;
+const OTHER_ACTIONS_OF_IMPORT: usize = 54;
 
 impl Registry {
     /// Writes the version and answers its id.
@@ -76,8 +76,11 @@ impl Registry {
 
     /// Writes the search hint. Each attempt does so, since a permanent delete may have removed the hint of an earlier one.
     async fn hint_if(&self, is_due: bool, registration: &Registration<'_>) -> Result<(), StoreError> {
-        if !is_due || !self.settings.search {
+        if !is_due {
             return Ok(());
+        }
+        if !self.settings.search {
+            return Box::pin(self.store.note_missing_hint()).await;
         }
         let Registration { state, candidate, .. } = registration;
         let hint = registrar_formats::search::hint_of(&candidate.content);

@@ -28,7 +28,7 @@ async fn users(bench: &mut Bench) {
         register(&registry, &format!("s{n:03}"), record(0)).await.unwrap();
     }
     bench
-        .row("register the 1,000th user of a content", budget(4, 6.0, 15.0), register(&registry, "s999", record(0)))
+        .row("register the 1,000th user of a content", budget(4, 6.0, 17.0), register(&registry, "s999", record(0)))
         .await
         .unwrap();
     let query = IdQuery::default();
@@ -87,7 +87,7 @@ async fn referrers(bench: &mut Bench) {
     for n in 1..200 {
         post(n, 1).await;
     }
-    bench.row("register the 200th referrer of a version", budget(9, 9.0, 26.0), post(200, 1)).await;
+    bench.row("register the 200th referrer of a version", budget(9, 9.0, 28.0), post(200, 1)).await;
     bench
         .row("10 of 200 referrers", budget(3, 25.0, 0.0), registry.referenced_by(&target, number(1), false, &TEN))
         .await
@@ -100,11 +100,11 @@ async fn referrers(bench: &mut Bench) {
         )
         .await
         .unwrap_err();
-    bench.row("register with 40 references", budget(12, 87.0, 143.0), post(201, 40)).await;
-    bench.row("register with 1,000 references", budget(127, 2_008.0, 3_055.0), post(202, 1_000)).await;
+    bench.row("register with 40 references", budget(12, 87.0, 145.0), post(201, 40)).await;
+    bench.row("register with 1,000 references", budget(127, 2_008.0, 3_057.0), post(202, 1_000)).await;
     for (name, budget, holder) in [
-        ("delete a subject with 40 references permanently", budget(8, 7.0, 106.0), subject("h201")),
-        ("delete a subject with 1,000 references permanently", budget(34, 9.0, 2_120.0), subject("h202")),
+        ("delete a subject with 40 references permanently", budget(8, 7.0, 110.0), subject("h201")),
+        ("delete a subject with 1,000 references permanently", budget(34, 9.0, 2_124.0), subject("h202")),
     ] {
         registry.delete_subject(&holder, false).await.unwrap();
         bench.row(name, budget, registry.delete_subject(&holder, true)).await.unwrap();
@@ -119,7 +119,7 @@ async fn import_over_a_target(bench: &mut Bench) {
     bench
         .row(
             "import over a version with 200 referrers",
-            budget(6, 17.0, 26.0),
+            budget(6, 17.0, 28.0),
             registry.register(&target, import, &options),
         )
         .await
@@ -129,7 +129,7 @@ async fn import_over_a_target(bench: &mut Bench) {
 async fn large(bench: &mut Bench) {
     let (registry, query) = (bench.at.registry.clone(), IdQuery::default());
     let new = bench
-        .row("register 1 MB, in chunks", budget(6, 6.0, 757.0), register(&registry, "large", record_of(1_000_000, 1)))
+        .row("register 1 MB, in chunks", budget(6, 6.0, 759.0), register(&registry, "large", record_of(1_000_000, 1)))
         .await
         .unwrap();
     bench.row("GET the text of 1 MB by id", budget(2, 94.0, 0.0), registry.text_by_id(new.id, &query)).await.unwrap();
@@ -142,7 +142,7 @@ async fn large(bench: &mut Bench) {
     bench
         .row(
             "soft delete, 20 KB of configuration in the subject",
-            budget(6, 10.0, 12.0),
+            budget(6, 10.0, 14.0),
             registry.delete_version(&own, number(1), false),
         )
         .await
@@ -154,7 +154,7 @@ async fn large(bench: &mut Bench) {
     bench
         .row(
             "soft delete, 20 KB of configuration at the top level",
-            budget(6, 10.0, 12.0),
+            budget(6, 10.0, 14.0),
             registry.delete_version(&other, number(1), false),
         )
         .await
@@ -163,7 +163,7 @@ async fn large(bench: &mut Bench) {
     bench
         .row(
             "the same, the configuration known to the process",
-            budget(5, 5.0, 12.0),
+            budget(5, 5.0, 14.0),
             registry.delete_version(&third, number(1), false),
         )
         .await

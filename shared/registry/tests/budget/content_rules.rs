@@ -16,7 +16,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     let mut bench = Bench::new(table).await;
     let (registry, s) = (bench.at.registry.clone(), subject("s"));
     register(&registry, "s", text(0)).await.unwrap();
-    let (new, known) = (budget(4, 6.0, 18.0), budget(1, 3.0, 0.0));
+    let (new, known) = (budget(4, 6.0, 20.0), budget(1, 3.0, 0.0));
     bench.row("register version 2, no content rule", new, register(&registry, "s", text(1))).await.unwrap();
 
     let small = rule("small", ContentRuleType::MaxSize, r#"{"max_bytes":2000}"#);
@@ -57,7 +57,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     let lint = rule("lint", ContentRuleType::Lint, "{}");
     registry.set_content_rule(None, &lint, false).await.unwrap();
     bench
-        .row("register version 5 under a lint", budget(5, 8.0, 18.0), register(&registry, "s", text(4)))
+        .row("register version 5 under a lint", budget(5, 8.0, 20.0), register(&registry, "s", text(4)))
         .await
         .unwrap();
     bench.rows

@@ -51,7 +51,7 @@ async fn with_referrers(bench: &mut Bench) {
     }
     registry.delete_subject(&h, false).await.unwrap();
     let undeleted = registry.undelete_version(&h, Version::FIRST, false);
-    bench.row("undelete a version with a reference", budget(9, 8.0, 20.0), undeleted).await.unwrap();
+    bench.row("undelete a version with a reference", budget(9, 8.0, 22.0), undeleted).await.unwrap();
     let disabled = registry.set_version_state(&t, number(1), Disabled);
     bench.row("disable a version with 20 referrers", budget(6, 9.0, 10.0), disabled).await.unwrap();
 }

@@ -1,5 +1,6 @@
 //! The operations of the registry over a table. They are one program, since each program compiles all operations anew.
 
+mod census;
 mod concurrency;
 mod drafts;
 mod equal_contents;

@@ -15,6 +15,7 @@ over_every_table!(
     a_repair_writes_missing_and_wrong_hints_and_removes_stale_ones,
     a_registration_whose_hint_is_removed_writes_it_again,
     a_content_that_cannot_be_decrypted_is_left_out,
+    a_hint_that_is_left_out_during_a_repair_keeps_the_hints_incomplete,
     pages_have_each_version_once
 );
 
@@ -81,12 +82,13 @@ async fn a_repair_writes_missing_and_wrong_hints_and_removes_stale_ones(table: T
     let stop = at.faults.stop_at_nth(Operation::Commit, 1, Point::Before);
     assert!(stop.kills(register(&at.registry, "stale", record(1))).await.is_none());
     at.faults.reset();
-    assert_eq!(found(&at.registry, "record:Reading").await, [""; 0]);
+    assert_eq!(found(&at.registry, "record:Reading").await, ["wrong 1", ":.c/d:missing 1"], "no hint is relied on");
 
     let store = at.registry.store();
     let verified = Box::pin(store.verify()).await.unwrap();
     assert_eq!((verified.violations.len(), verified.hints.missing, verified.hints.stale), (0, 1, 1));
     assert_eq!(store.reindex_all(&verified.hints, hint_of).await, Ok(3));
+    assert_eq!((store.complete_hints(hint_of).await, store.has_all_hints().await), (Ok(0), Ok(true)));
     assert_eq!(found(&at.registry, "record:Reading").await, ["wrong 1", ":.c/d:missing 1"]);
     let verified = Box::pin(store.verify()).await.unwrap();
     assert_eq!((verified.violations.len(), gaps(&at).await), (0, (0, 0)));
@@ -106,6 +108,24 @@ async fn a_registration_whose_hint_is_removed_writes_it_again(table: TestTable) 
     assert_eq!(found(&at.registry, "record:Reading").await, ["s 1"]);
 }
 
+async fn a_hint_that_is_left_out_during_a_repair_keeps_the_hints_incomplete(table: TestTable) {
+    let at = table.registry(instant_runtime(1)).await;
+    let off = at.registry_with(Settings { search: false, ..Settings::default() });
+    register(&off, "early", record(0)).await.unwrap();
+    let mut stop = at.faults.stop_at_nth(Operation::Commit, 1, Point::Before);
+    let late = async {
+        stop.reached().await;
+        register(&off, "late", record(0)).await.unwrap();
+        stop.release();
+    };
+    assert_eq!(tokio::join!(Box::pin(at.store.complete_hints(hint_of)), Box::pin(late)).0, Ok(1));
+    for is_complete in [false, true] {
+        assert_eq!(at.store.has_all_hints().await, Ok(is_complete));
+        assert_eq!(found(&at.registry, "record:Reading").await, ["early 1", "late 1"]);
+        at.store.complete_hints(hint_of).await.unwrap();
+    }
+}
+
 fn secret_owner(owner: &str) -> Metadata {
     Metadata {
         properties: [("owner".into(), owner.into())].into(),
@@ -123,6 +143,12 @@ async fn a_content_that_cannot_be_decrypted_is_left_out(table: TestTable) {
     register(&keyed, "t", record(0)).await.unwrap();
     assert_eq!(found(&keyed, "record:Reading").await, ["s 1", "t 1"]);
     assert_eq!(found(&at.registry, "record:Reading").await, ["t 1"]);
+    // A repair without the key still makes it findable for those who have it.
+    let off = Registry::new(keyed.store().clone(), Settings { search: false, ..Settings::default() });
+    let secret = SchemaRequest { metadata: Some(secret_owner("bob")), ..request(record(0)) };
+    Box::pin(off.register(&subject("u"), secret, &RegisterOptions::default())).await.unwrap();
+    assert_eq!((at.store.complete_hints(hint_of).await, at.store.has_all_hints().await), (Ok(1), Ok(true)));
+    assert_eq!(found(&keyed, "record:Reading").await, ["s 1", "t 1", "u 1"]);
 }
 
 #[test]
@@ -175,7 +201,10 @@ async fn pages_have_each_version_once(table: TestTable) {
             expected.push(format!("{name} {n}"));
         }
     }
-    for limit in [1, 7, 100] {
+    for (limit, has_hints) in [(1, true), (7, true), (100, true), (1, false), (7, false), (100, false)] {
+        if !has_hints {
+            at.store.note_missing_hint().await.unwrap();
+        }
         let pages = pages(&at.registry, "record:Reading", limit).await;
         assert_eq!((pages.len(), pages.concat()), (expected.len().div_ceil(limit), expected.clone()));
     }

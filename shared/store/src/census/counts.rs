@@ -4,7 +4,7 @@ use crate::Head;
 use crate::items::head::{LIVE, TOTAL};
 use crate::table::{Edit, Value};
 use registrar_model::SchemaType;
-use std::ops::{AddAssign, Index, IndexMut};
+use std::ops::{AddAssign, Index, IndexMut, SubAssign};
 use strum::{IntoStaticStr, VariantArray};
 
 /// One number of the census.
@@ -95,5 +95,11 @@ impl IndexMut<Gauge> for Counts {
 impl AddAssign for Counts {
     fn add_assign(&mut self, other: Self) {
         self.0.iter_mut().zip(other.0).for_each(|(count, more)| *count = count.saturating_add(more));
+    }
+}
+
+impl SubAssign for Counts {
+    fn sub_assign(&mut self, other: Self) {
+        self.0.iter_mut().zip(other.0).for_each(|(count, less)| *count = count.saturating_sub(less));
     }
 }

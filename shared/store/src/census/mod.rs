@@ -1,24 +1,30 @@
 //! The census: how many subjects, versions and schemas the table has (`docs/operate/monitoring.md`).
 //!
-//! A counter in every transaction would make all writers conflict. So a commit only adds its change in memory, and the entry point
-//! of the process saves the sum to one of several items. No answer about a schema depends on them.
+//! A transaction that changes a number adds its change to one of 256 counters, chosen by its subject. So the numbers are exact after
+//! any death of a process, and writers of different subjects rarely meet. The base item has what the counters lack: the numbers of
+//! data that are older than they are. No answer about a schema depends on any of them.
 
 mod counts;
+mod recount;
+mod tally;
 
 pub use counts::{Counts, Gauge};
+pub(crate) use tally::Tally;
 
 use crate::attributes::{Attributes, number, wrong};
+use crate::items::head::REVISION;
 use crate::items::version::WRITTEN;
-use crate::key::{Key, SHARDS};
-use crate::layout::COUNTED;
-use crate::table::{Change, Edit, Fault, Item, Value, Write};
-use crate::{Deadline, Store, StoreError, TimeLimit};
+use crate::key::{self, Key, SHARDS};
+use crate::plan::{Action, Plan};
+use crate::table::{Change, Edit, Item, Range, Value};
+use crate::{Store, StoreError};
+use futures_util::future::try_join_all;
 use registrar_metrics::{Label, Metric};
 use registrar_model::SchemaType;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::sync::atomic::Ordering::Relaxed;
 
-const RECOUNTED: &str = "rc";
+/// Is set in the base item while the sum of all items is exact. A restore removes it.
+const EXACT: &str = "ex";
 
 /// The numbers of all contexts together. Times are milliseconds since the epoch.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -27,9 +33,7 @@ pub struct Census {
     pub counts: Counts,
     /// The time of the last change that they include; `None` if nothing was counted yet.
     pub as_of: Option<u64>,
-    /// The time of the last recount.
-    recounted: Option<u64>,
-    /// Whether the numbers are known to be wrong: the table is older than its census, or a number is below 0.
+    /// Whether the numbers may be wrong: an earlier release has written to the table, or it was restored, and nobody has counted since.
     pub needs_recount: bool,
 }
 
@@ -51,105 +55,96 @@ impl Census {
             metric.record_whole(&[Label::Name(label)], self.get(gauge));
         }
         Metric::CensusAsOf.record_whole(&[], self.as_of.unwrap_or(0) / 1_000);
+        Metric::CensusNeedsRecount.record_whole(&[], self.needs_recount.into());
     }
 
-    fn add_shard(&mut self, item: &Item) -> Result<(), StoreError> {
-        let (item, mut counts) = (Attributes::of(item), Counts::default());
-        for &gauge in Gauge::ALL {
-            let value = item.get(gauge.name()).unwrap_or(Value::Number(0));
-            let count = if let Value::Number(count) = value { count.try_into().ok() } else { None };
-            counts[gauge] = count.ok_or_else(|| wrong(gauge.name(), Some(value)))?;
+    /// Adds up all items of the census.
+    pub(crate) fn of<'a>(items: impl IntoIterator<Item = &'a Item>) -> Result<Self, StoreError> {
+        let (mut census, mut is_exact, mut has_old_shard) = (Self::default(), false, false);
+        for item in items {
+            is_exact |= Attributes::of(item).flag(EXACT)?;
+            has_old_shard |= is_old_shard(item);
+            census.counts += counts_in(item)?;
+            census.as_of = census.as_of.max(Attributes::of(item).optional_number(WRITTEN)?);
         }
-        self.counts += counts;
-        self.as_of = self.as_of.max(item.optional_number(WRITTEN)?);
-        self.recounted = self.recounted.max(item.optional_number(RECOUNTED)?);
-        Ok(())
+        census.needs_recount = !is_exact || has_old_shard || Gauge::ALL.iter().any(|&gauge| census.counts[gauge] < 0);
+        Ok(census)
     }
 }
 
-/// The changes of this process that the table does not have yet.
-#[derive(Debug, Default)]
-pub(crate) struct Unsaved {
-    counts: Mutex<Counts>,
-    /// A read during a save would miss the changes that are on their way.
-    turn: futures_util::lock::Mutex<()>,
+/// Processes of 0.1.0 add to these some time after their commits, or never if they die.
+fn is_old_shard(item: &Item) -> bool {
+    item.sort_key() == Key::OldCensus(0).sk()
 }
 
-pub(crate) fn shards() -> impl Iterator<Item = Key> {
-    (0..SHARDS).map(Key::Census)
+fn counts_in(item: &Item) -> Result<Counts, StoreError> {
+    let mut counts = Counts::default();
+    for &gauge in Gauge::ALL {
+        let value = item.get(gauge.name()).unwrap_or(Value::Number(0));
+        let count = if let Value::Number(count) = value { count.try_into().ok() } else { None };
+        counts[gauge] = count.ok_or_else(|| wrong(gauge.name(), Some(value)))?;
+    }
+    Ok(counts)
+}
+
+/// Every item that the census may have.
+pub(crate) fn keys() -> impl Iterator<Item = Key> {
+    (0..=u8::MAX).map(Key::Census).chain((0..SHARDS).map(Key::OldCensus)).chain([Key::CensusBase])
+}
+
+/// The base item of a table that is empty.
+pub(crate) fn first_base() -> Change {
+    Change::Put(vec![(EXACT, Value::Flag(true))])
+}
+
+impl Plan {
+    /// Adds the action that keeps the census, unless the plan changes nothing that a recount looks at.
+    pub(crate) fn count(&mut self, now_millis: u64) {
+        let counts = self.counts;
+        // An import may replace an id by another of the same language. The revision still has to tell a recount of it.
+        if counts == Counts::default() && !self.actions.iter().any(|action| matches!(action.key, Key::Schema(..))) {
+            return;
+        }
+        let counter = self.actions.iter().find_map(|action| match action {
+            Action { change: Change::Check, .. } => None,
+            Action { key: Key::Head(subject) | Key::Version(subject, _), .. } => Some(key::counter_of(subject)),
+            Action { .. } => None,
+        });
+        let changes = Gauge::ALL.iter().filter(|&&gauge| counts[gauge] != 0);
+        let changes = changes.map(|&gauge| Edit::Add(gauge.name(), counts[gauge]));
+        let edits = changes.chain([Edit::Add(REVISION, 1), Edit::Set(WRITTEN, number(now_millis))]).collect();
+        self.push(Key::Census(counter.unwrap_or_default()), Change::Update(edits), Vec::new());
+    }
 }
 
 impl Store {
-    fn unsaved(&self) -> MutexGuard<'_, Counts> {
-        self.shared.unsaved.counts.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
+    /// Notes a commit that has changed the numbers by `counts`.
     pub(crate) fn count_commit(&self, counts: Counts) {
-        *self.unsaved() += counts;
+        if counts != Counts::default() {
+            self.shared.has_counted.store(true, Relaxed);
+        }
         for &of in SchemaType::ALL.iter().filter(|&&of| counts[Gauge::of(of)] < 0) {
             Metric::RemovedSchemas.record_whole(&[Label::Name(of.name())], counts[Gauge::of(of)].unsigned_abs());
         }
     }
 
-    /// Reads the census, with the unsaved changes of this process. One round trip.
+    /// Whether this process has changed a number since the last time that it asked.
+    pub fn take_census_change(&self) -> bool {
+        self.shared.has_counted.swap(false, Relaxed)
+    }
+
+    /// Reads the census. One round trip.
     pub async fn census(&self) -> Result<Census, StoreError> {
-        let _turn = self.retry_budget().within("read the census", self.shared.unsaved.turn.lock()).await?;
-        let counts = *self.unsaved();
-        let as_of = (counts != Counts::default()).then(|| self.runtime().now_millis());
-        let (mut census, mut began_late) = (Census { counts, as_of, ..Census::default() }, false);
-        for found in self.fetch(shards().chain([Key::Layout])).await?.items {
-            match found {
-                (Key::Layout, Some(item)) => began_late = item.get(COUNTED).is_none(),
-                (_, Some(item)) => census.add_shard(&item)?,
-                (_, None) => {}
-            }
+        let partitions = self.census_partitions().await?;
+        let mut census = Census::of(partitions.iter().flatten())?;
+        // A table without a layout is empty, and gets its base item with its first write.
+        if partitions.iter().all(Vec::is_empty) && self.get(&Key::Layout).await?.is_none() {
+            census.needs_recount = false;
         }
-        census.needs_recount =
-            (began_late && census.recounted.is_none()) || Gauge::ALL.iter().any(|&gauge| census.counts[gauge] < 0);
         Ok(census)
     }
 
-    /// Saves the changes of this process with one write, or with none if there are none. Returns whether it has written. A failure
-    /// is only logged: the changes themselves are committed.
-    pub async fn save_census(&self, patience: Duration) -> bool {
-        let store = self.for_request(&Deadline::new(TimeLimit::Within(patience)));
-        let saved = store.retry_budget().within("save the census", store.add_to_shard()).await.flatten();
-        saved.inspect_err(|error| tracing::warn!(%error, "the census may need a recount")).unwrap_or(false)
-    }
-
-    /// Sends the addition once, since a second send after a lost answer could count twice.
-    async fn add_to_shard(&self) -> Result<bool, StoreError> {
-        let _turn = self.shared.unsaved.turn.lock().await;
-        let counts = std::mem::take(&mut *self.unsaved());
-        if counts == Counts::default() {
-            return Ok(false);
-        }
-        let edits = Gauge::ALL.iter().map(|&gauge| Edit::Add(gauge.name(), counts[gauge]));
-        let change = Change::Update(edits.chain([Edit::Set(WRITTEN, number(self.runtime().now_millis()))]).collect());
-        let address = Key::Census(self.runtime().entropy.next().to_le_bytes()[0] % SHARDS).address();
-        match self.shared.table.update(&Arc::new(Write { address, change, tests: Vec::new() })).await {
-            Ok(_) => Ok(true),
-            Err(Fault::Lost(why)) => Err(StoreError::OutcomeUnknown(why)),
-            Err(fault) => {
-                tracing::warn!(?fault, "the census was not saved; the next save includes these changes");
-                *self.unsaved() += counts;
-                Ok(false)
-            }
-        }
-    }
-
-    /// Replaces the census by the numbers of a [`Verification`](crate::Verification).
-    pub async fn reset_census(&self, counts: Counts) -> Result<(), StoreError> {
-        let times = [WRITTEN, RECOUNTED].map(|name| (name, number(self.runtime().now_millis())));
-        let mut first = Gauge::ALL.iter().map(|&gauge| (gauge.name(), number(counts[gauge]))).chain(times).collect();
-        // The other shards become empty.
-        let put = |key: Key| Write {
-            address: key.address(),
-            change: Change::Put(std::mem::take(&mut first)),
-            tests: Vec::new(),
-        };
-        self.send_writes(shards().map(put).collect()).await?;
-        *self.unsaved() = Counts::default();
-        Ok(())
+    async fn census_partitions(&self) -> Result<Vec<Vec<Item>>, StoreError> {
+        try_join_all((0..SHARDS).map(|shard| self.query(Range::all(key::census_pk(shard), "")))).await
     }
 }

@@ -38,6 +38,10 @@ pub(crate) fn decode_content(bytes: &[u8], vault: &Vault<'_>) -> Result<SchemaCo
     })
 }
 
+pub(crate) fn decode_schema_type(bytes: &[u8]) -> Result<SchemaType, StoreError> {
+    Reader::new(bytes)?.choice(&TYPES)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -17,7 +17,7 @@ mod writer;
 
 pub(crate) use access_key::{decode_key, encode_key};
 pub(crate) use config::{decode_config, encode_config};
-pub(crate) use content::{decode_content, encode_content};
+pub(crate) use content::{decode_content, decode_schema_type, encode_content};
 pub(crate) use content_rules::{decode_content_rules, encode_content_rules};
 pub(crate) use drafts::{decode_drafts, encode_drafts};
 pub(crate) use key_registry::{decode_deks, decode_kek, encode_dek_times, encode_deks, encode_kek};

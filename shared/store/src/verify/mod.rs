@@ -7,16 +7,12 @@ pub use invariants::comes_of_imports;
 
 use crate::key::{CONTEXTS_PK, unescape};
 use crate::table::{Item, Value};
-use crate::{Census, Counts, Deadline, Gauge, HintGaps, Store, StoreError, TimeLimit};
+use crate::{Census, Counts, Gauge, HintGaps, Store, StoreError};
 use invariants::{Invariants, Report};
 use registrar_model::{ContextName, SchemaContent, SchemaId, Sha256Hash, Subject};
 use scanned::ScannedTable;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
-
-const PAGE_ITEMS: usize = 5_000;
-const PAGE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 
 /// Items by partition key and sort key.
 pub type Items = BTreeMap<(String, String), Item>;
@@ -30,7 +26,7 @@ pub struct Verification {
     pub violations: Vec<String>,
     /// Work that a process has not finished. It changes no answer, and later writers finish it.
     pub unfinished: Vec<String>,
-    /// The numbers that the items give, for [`Store::reset_census`]. They may be too low if there are violations.
+    /// The numbers that the items give. They may be too low if there are violations.
     pub counted: Counts,
     /// The census in the table.
     pub stored: Census,
@@ -65,7 +61,7 @@ impl Store {
     async fn verify_once(&self) -> Result<Verification, StoreError> {
         let table = Arc::new(ScannedTable(self.scan_all().await?));
         // Without the cache of bodies, which would hide a damaged one behind a sound one of the same hash.
-        let mut copy = self.for_request(&Deadline::new(PAGE_TIME)).with_body_cache(0);
+        let mut copy = self.for_step().with_body_cache(0);
         Arc::make_mut(&mut copy.shared).table = table.clone();
         let subjects: BTreeSet<_> = table.0.keys().filter_map(subject_of).collect();
         let mut found = Verification { items: table.0.len(), ..Verification::default() };
@@ -90,16 +86,12 @@ impl Store {
 
     /// Leaves out expired events: DynamoDB removes the two items of an event at different times.
     async fn scan_all(&self) -> Result<Items, StoreError> {
-        let (mut items, mut after) = (Items::new(), None);
-        loop {
-            let store = self.for_request(&Deadline::new(PAGE_TIME));
-            let page = store.retry_call(|| self.shared.table.scan(after.as_ref(), PAGE_ITEMS)).await?;
-            items.extend(page.items.into_iter().map(|(address, item)| ((address.pk, address.sk), item)));
-            after = page.next;
-            if after.is_none() {
-                break;
-            }
-        }
+        let mut items = Items::new();
+        self.scan_each(|address, item| {
+            items.insert((address.pk, address.sk), item);
+            Ok(())
+        })
+        .await?;
         let now = i128::from(self.runtime().now_millis() / 1_000);
         items.retain(|_, item| !matches!(item.get(crate::audit::EXPIRES), Some(Value::Number(end)) if end <= now));
         Ok(items)

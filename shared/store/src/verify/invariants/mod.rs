@@ -17,7 +17,7 @@ use crate::{COPIES, Head, Intent, Key, ListedState, Scope, Store, StoreError, Ve
 use registrar_model::{ContextName, Sha256Hash, Subject, Version};
 
 use super::Items;
-use crate::census;
+use crate::census::{self, Census, Tally};
 use crate::key::{SHARDS, intent_pk};
 use crate::search_hints::hinted_subject;
 use crate::table::Range;
@@ -96,6 +96,9 @@ impl Invariants<'_> {
         self.check_access(found, &mut report).await?;
         self.check_drafts(found, &mut report)?;
         Self::check_presence(&all, found, &mut report);
+        if self.is_strict {
+            check_census(found, &mut report)?;
+        }
         Ok(report)
     }
 
@@ -194,7 +197,7 @@ impl Invariants<'_> {
             .chain(
                 all.iter().flat_map(|items| [Key::Head(items.subject.clone()), Key::Namesake(items.subject.clone())]),
             )
-            .chain(census::shards())
+            .chain(census::keys())
             .map(|key| address(&key))
             .collect();
         allowed.append(&mut report.tolerated);
@@ -223,6 +226,17 @@ impl Invariants<'_> {
             }
         }
     }
+}
+
+/// A census that claims to be exact is.
+fn check_census(found: &Items, report: &mut Report) -> Result<(), StoreError> {
+    let mut tally = Tally::default();
+    found.iter().try_for_each(|((pk, _), item)| tally.note(pk, item))?;
+    let Census { counts, needs_recount, .. } = Census::of(census::keys().filter_map(|key| found.get(&address(&key))))?;
+    report.require(needs_recount || counts == tally.counts, || {
+        format!("the census has {counts:?}, the items give {:?}", tally.counts)
+    });
+    Ok(())
 }
 
 fn is_namespace((pk, sk): &Address) -> bool {

@@ -1,0 +1,51 @@
+//! The numbers that the items of a table give, counted item by item.
+
+use super::{Counts, Gauge};
+use crate::StoreError;
+use crate::attributes::Attributes;
+use crate::items::Fingerprint;
+use crate::items::head::{LIVE, TOTAL};
+use crate::key::{HEAD, unescape};
+use crate::table::{Address, Item};
+use registrar_model::{ContextName, SchemaId};
+
+/// The count so far.
+#[derive(Debug, Default)]
+pub(crate) struct Tally {
+    pub(crate) counts: Counts,
+    /// The ids that are not counted, since their items do not name a language.
+    pub(crate) untyped: Vec<UntypedId>,
+}
+
+/// A fingerprint, or the item of another id, of layout 1.
+#[derive(Debug)]
+pub(crate) struct UntypedId {
+    pub(super) address: Address,
+    pub(super) context: ContextName,
+    pub(super) id: SchemaId,
+}
+
+impl Tally {
+    /// Counts subjects and versions by the heads. Each id has one item in the partition of its fingerprint.
+    pub(crate) fn note(&mut self, pk: &str, item: &Item) -> Result<(), StoreError> {
+        match pk.split('/').collect::<Vec<_>>()[..] {
+            [_, "S", _] if item.sort_key() == HEAD => {
+                let head = Attributes::of(item);
+                self.counts.add_subject(1, head.count(LIVE)?, head.count(TOTAL)?);
+            }
+            [context, "F", _] => {
+                let Fingerprint { id, schema_type, .. } = Fingerprint::decode(item)?;
+                if let Some(schema_type) = schema_type {
+                    self.counts[Gauge::of(schema_type)] += 1;
+                } else {
+                    let context = ContextName::parse(&unescape(context));
+                    let context = context.ok_or_else(|| StoreError::Broken(format!("{pk:?} names no context")))?;
+                    let address = Address { pk: pk.to_owned(), sk: item.sort_key().to_owned() };
+                    self.untyped.push(UntypedId { address, context, id });
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,33 @@
+//! Work over the whole table. It may take any time, so each of its steps has a deadline of its own.
+
+use crate::table::{Address, Item};
+use crate::{Deadline, Store, StoreError, TimeLimit};
+use std::time::Duration;
+
+const PAGE_ITEMS: usize = 5_000;
+const STEP_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
+/// How many repairs run at a time. Those of an embedded table share one sync.
+pub(crate) const SIDE_BY_SIDE: usize = 30;
+
+impl Store {
+    /// The same table for one step.
+    pub(crate) fn for_step(&self) -> Self {
+        self.for_request(&Deadline::new(STEP_TIME))
+    }
+
+    /// Shows each item of the table, and holds only one page of them.
+    pub(crate) async fn scan_each(
+        &self,
+        mut visit: impl FnMut(Address, Item) -> Result<(), StoreError>,
+    ) -> Result<(), StoreError> {
+        let mut after = None;
+        loop {
+            let page = self.for_step().retry_call(|| self.shared.table.scan(after.as_ref(), PAGE_ITEMS)).await?;
+            page.items.into_iter().try_for_each(|(address, item)| visit(address, item))?;
+            after = page.next;
+            if after.is_none() {
+                return Ok(());
+            }
+        }
+    }
+}
