@@ -2,37 +2,26 @@
 //!
 //! `commands` lists the commands, `failure` the exit statuses.
 
-mod access;
 mod arguments;
-mod audit;
 mod client;
 mod commands;
-mod confluent;
-mod connection;
-mod dynamodb;
 mod failure;
 mod flags;
 mod help;
-mod long_work;
 mod messages;
 mod output;
-mod place;
-mod probe;
+#[cfg(test)]
+mod reference_test;
 mod review;
-mod serve;
-mod shutdown;
-mod signing_key;
+mod setting_flags;
 mod sources;
-mod stream;
-mod telemetry;
-mod tls;
-mod trace;
-mod upgrade;
 mod verify_items;
 mod version;
 
 use arguments::Arguments;
+use commands::{serve, upgrade};
 use failure::Failure;
+use registrar_settings::{Values, declared, unknown_variables};
 use std::process::ExitCode;
 
 /// The allocator of the C library is slower, and keeps freed memory for each thread, so memory would grow with the number of
@@ -41,13 +30,11 @@ use std::process::ExitCode;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let arguments = arguments::parse();
-    telemetry::start_log(&arguments);
-    let done = match arguments {
-        Arguments::Serve(arguments) => run(serve::serve(*arguments)),
-        Arguments::Probe(server) => probe::probe(&server).map_err(Failure::from),
-        Arguments::Upgrade(place) => run(upgrade::command(&place)),
-        Arguments::Tool(command) => run(Box::pin(command.run())),
+    let done = match arguments::parse() {
+        Arguments::Serve(options) => run(serve::run(*options)),
+        Arguments::Probe(server) => registrar_server::probe(&server).map_err(Failure::from),
+        Arguments::Upgrade(place, configuration) => run(upgrade::run(place, configuration)),
+        Arguments::Tool(command) => start_tool().and_then(|()| run(Box::pin(command.run()))),
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,
@@ -56,6 +43,17 @@ fn main() -> ExitCode {
             ExitCode::from(error.exit as u8)
         }
     }
+}
+
+/// Starts the log of a command that has no configuration, and warns of mistyped variables.
+fn start_tool() -> Result<(), Failure> {
+    let values =
+        Values::from_variables(|about| about.name == declared::RUST_LOG.name(), |name| std::env::var(name).ok());
+    registrar_server::start_log(&values.map_err(|error| error.to_string())?);
+    for warning in unknown_variables(std::env::vars_os()) {
+        output::note(&format!("warning: {warning}"));
+    }
+    Ok(())
 }
 
 fn run<E: Into<Failure>>(command: impl Future<Output = Result<(), E>>) -> Result<(), Failure> {

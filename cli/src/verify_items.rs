@@ -1,13 +1,11 @@
 //! `registrar verify` with `--data` or `--table`: the invariants of the items, the recount of the census, and the repair of
 //! search hints.
 
-use crate::arguments::DataPlace;
 use crate::failure::{Exit, Failure};
 use crate::output::{Output, plain};
-use crate::serve::read_keys;
-use crate::upgrade::recount_folder;
 use clap::Args;
 use registrar_formats::search::hint_of;
+use registrar_server::{DataPlace, read_keys, recount_folder};
 use registrar_store::{Counts, Gauge, Store, StoreError, Verification};
 use serde_json::{Value, json};
 use std::path::PathBuf;

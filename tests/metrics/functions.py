@@ -112,6 +112,18 @@ def a_repeated_commit_counts_once():
                              (0, 0, 1, False), "a commit with the fault %r" % (fault,))
 
 
+def the_log_names_an_unknown_variable():
+    with Engine() as engine, tempfile.TemporaryFile() as log:
+        create_table(engine, "typo")
+        with Function(READ, engine, "typo", OPEN | {"REGISTRAR_METRIKS": "hunter2"}, log=log) as function:
+            checks.equal(function.invoke("GET", "/subjects")[0], 200, "an unknown variable does not stop a function")
+        log.seek(0)
+        text = log.read().decode()
+    warning = "REGISTRAR_METRIKS is no setting and is ignored; the nearest one is REGISTRAR_METRICS"
+    checks.true(warning in text and "hunter2" not in text, "the log names the nearest setting, and no value", text)
+
+
 if __name__ == "__main__":
-    checks.run(each_series_of_the_template_is_written, the_setting_chooses_the_dimensions, a_repeated_commit_counts_once)
+    checks.run(each_series_of_the_template_is_written, the_setting_chooses_the_dimensions, a_repeated_commit_counts_once,
+               the_log_names_an_unknown_variable)
     checks.finish("metrics of functions")

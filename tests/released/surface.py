@@ -30,7 +30,7 @@ def commands(program: str, *words: str) -> Iterator[str]:
     for flags in re.findall(r"^ {2,6}((?:-\w, )?--[\w-]+)", text, re.M):
         yield from (f"flag {name} {flag}" for flag in flags.split(", "))
     yield from (f"variable {name}" for name in re.findall(rf"\b{VARIABLE}\b(?![_*])", text))
-    yield from (f"property {name}" for name in re.findall(r"\[([a-z]+(?:\.[a-z]+)+)\]", text))
+    yield from (f"property {name}" for name in re.findall(r"\[(?:Confluent: )?([a-z]+(?:\.[a-z]+)+)\]", text))
     listed = re.search(r"^Commands:\n(.*?)\n\n", text, re.M | re.S)
     for command in re.findall(r"^  ([a-z][\w-]*)", listed[1] if listed else "", re.M):
         if command != "help":
@@ -38,11 +38,12 @@ def commands(program: str, *words: str) -> Iterator[str]:
 
 
 def variables(checkout: Path) -> Iterator[str]:
-    """The variables that the code of the program and the functions has as string literals."""
+    """The variables that the code of the program and the functions declares, or has as string literals."""
     for pattern in ("cli/src/**/*.rs", "shared/*/src/**/*.rs", "functions/*/src/**/*.rs"):
         for file in checkout.glob(pattern):
             code = "" if file.name == "tests.rs" else re.split(r"#\[cfg\(test\)\]\s*mod \w+ \{", file.read_text())[0]
             yield from (f"variable {name}" for name in re.findall(f'"({VARIABLE})"', code))
+            yield from (f"variable {name}" for name in re.findall(f"^    ({VARIABLE}): ", code, re.M))
 
 
 def api(openapi: str) -> Iterator[str]:

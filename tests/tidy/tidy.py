@@ -8,6 +8,7 @@ from pathlib import Path
 
 import citations
 import modules
+import setting_names
 import shared_data
 from rust_source import before_tests
 
@@ -57,6 +58,13 @@ MAY_USE["registrar"] |= {"registrar-api", "registrar-client", "registrar-transfe
 MAY_USE["registrar-metrics"] = set()
 for measured in ("", "-store", "-dynamodb", "-registry", "-http", "-lambda"):
     MAY_USE["registrar" + measured].add("registrar-metrics")
+MAY_USE["registrar-settings"] = {"registrar-model"}
+MAY_USE["registrar-server"] = {"registrar-dynamodb", "registrar-embedded", "registrar-formats", "registrar-http", "registrar-http-codecs",
+                               "registrar-identity", "registrar-metrics", "registrar-model", "registrar-net", "registrar-pages",
+                               "registrar-registry", "registrar-store"}
+MAY_USE["registrar"].add("registrar-server")
+for configured in ("", "-registry", "-http", "-lambda", "-server"):
+    MAY_USE["registrar" + configured].add("registrar-settings")
 # The other crates that these may use, because they only compute. A crate that is not named here has no such limit.
 MAY_USE_OTHERS = {
     "registrar-model": {"strum", "uuid"},
@@ -65,7 +73,7 @@ MAY_USE_OTHERS = {
     "registrar-content-rules": {"cel", "regex-lite", "serde_json", "stacker", "strum"},
 }
 # Crates that must not be part of the functions, tests left aside.
-NOT_IN_FUNCTIONS = {"registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-config", "clap", "aws-lc-sys"}
+NOT_IN_FUNCTIONS = {"registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-config", "clap", "toml", "aws-lc-sys"}
 CODECS = {"registrar-codecs", "apache-avro", "prost-reflect", "jsonschema"}
 CODECS_OF_FUNCTIONS = {"registrar-read": set(), "registrar-write": set(), "registrar-codec": CODECS, "registrar-ui": CODECS}
 # Features of serde_json are global to a build, and this one would change numbers. Cedar brings `preserve_order`.
@@ -260,6 +268,8 @@ def main():
     check_dependencies_are_explained(meta)
     check_error_texts()
     for place, text in citations.check(ROOT, tracked(), text_of):
+        problem(place, text)
+    for place, text in setting_names.check(tracked(), text_of, is_test):
         problem(place, text)
     shared_data.check()
     for line in problems:

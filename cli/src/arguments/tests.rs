@@ -1,10 +1,11 @@
 //! Command lines and what they mean.
 
 use super::*;
+use registrar_settings::declared;
 
-fn serve(arguments: &[&str]) -> Result<ServeArguments, clap::Error> {
-    let line = ["registrar", "serve"].iter().chain(arguments).map(std::ffi::OsString::from);
-    let Arguments::Serve(arguments) = checked(line, |_| None)? else { panic!("another command") };
+fn serve(arguments: &[&str]) -> Result<ServeOptions, clap::Error> {
+    let line = ["registrar", "serve"].iter().chain(arguments).map(OsString::from);
+    let Arguments::Serve(arguments) = checked(line, &Environment::new())? else { panic!("another command") };
     Ok(*arguments)
 }
 
@@ -61,7 +62,7 @@ fn bad_command_lines_exit_with_2() {
     ] {
         assert_eq!(serve(&arguments).unwrap_err().exit_code(), 2, "{arguments:?}");
     }
-    assert_eq!(checked(["registrar".into()], |_| None).unwrap_err().exit_code(), 2);
+    assert_eq!(checked(["registrar".into()], &Environment::new()).unwrap_err().exit_code(), 2);
 }
 
 #[test]
@@ -75,8 +76,8 @@ fn addresses_and_base_paths() {
 
 #[test]
 fn bad_settings_are_bad_arguments() {
-    let line = ["registrar", "serve"].map(std::ffi::OsString::from);
-    let error = checked(line, |name| (name == "REGISTRAR_GZIP").then(|| "maybe".to_owned())).unwrap_err();
+    let line = ["registrar", "serve"].map(OsString::from);
+    let error = checked(line, &Environment::from([("REGISTRAR_GZIP".into(), "maybe".into())])).unwrap_err();
     assert_eq!(error.exit_code(), 2);
     assert!(error.to_string().contains("REGISTRAR_GZIP=\"maybe\" is not true or false"), "{error}");
 }
@@ -102,5 +103,8 @@ fn help_names_every_flag_and_setting() {
     for name in ["LISTEN", "DATA", "IN_MEMORY", "TABLE", "ENDPOINT", "REGION", "BASE_PATH", "KEY_FILE"] {
         assert!(help.contains(&format!("REGISTRAR_{name}")), "{name}");
     }
-    assert!(VARIABLES.iter().all(|variable| help.contains(variable.name)));
+    for about in declared::all().map(registrar_settings::Declared::about).filter(|about| about.is_for_serve()) {
+        assert_eq!(help.contains(about.name), !about.is_hidden, "{}", about.name);
+    }
+    assert!(!help.contains("PINS_PER_COMMIT"));
 }

@@ -2,11 +2,12 @@
 
 use super::Destination;
 use super::profile::{Profile, Setting, variable};
-use crate::arguments::DataPlace;
 use crate::failure::{Exit, Failure};
 use crate::output::Output;
 use clap::Args;
 use registrar_client::RegistryClient;
+use registrar_server::DataPlace;
+use registrar_settings::declared;
 use std::path::PathBuf;
 
 const HEADING: &str = "Registry and output";
@@ -23,10 +24,13 @@ pub(crate) struct ServerFlags {
     /// PEM file of the authorities to trust for https, in place of the system's
     #[arg(long, global = true, help_heading = HEADING, value_name = "FILE")]
     ca_file: Option<String>,
-    /// Time for one attempt of a call [default: 60]
+    #[arg(help = format!("Time for one attempt of a call [default: {}]", declared::REGISTRAR_CLIENT_TIMEOUT.kind.default))]
     #[arg(long, global = true, help_heading = HEADING, value_name = "SECONDS")]
     timeout: Option<String>,
-    /// Further rounds over the addresses after a transient failure [default: 3]
+    #[arg(help = format!(
+        "Further rounds over the addresses after a transient failure [default: {}]",
+        declared::REGISTRAR_CLIENT_RETRIES.kind.default
+    ))]
     #[arg(long, global = true, help_heading = HEADING, value_name = "COUNT")]
     retries: Option<String>,
     /// Form of the answer on stdout
@@ -79,8 +83,8 @@ impl ClientFlags {
         match (self.server.url.as_ref().or(self.server.profile.as_ref()), &self.data, &self.table) {
             (None, None, Some(name)) => Ok(Destination::Data(DataPlace::Table {
                 name: name.clone(),
-                endpoint: self.endpoint.clone().or_else(|| variable("REGISTRAR_ENDPOINT")),
-                region: self.region.clone().or_else(|| variable("REGISTRAR_REGION")),
+                endpoint: self.endpoint.clone().or_else(|| variable(declared::REGISTRAR_ENDPOINT.name())),
+                region: self.region.clone().or_else(|| variable(declared::REGISTRAR_REGION.name())),
                 create: false,
             })),
             (_, _, None) if self.endpoint.is_some() || self.region.is_some() => {

@@ -10,10 +10,10 @@ pub(crate) use aws::aws_reader;
 pub(crate) use flags::{ClientFlags, ServerFlags};
 pub(crate) use profile::Profile;
 
-use crate::arguments::DataPlace;
 use crate::failure::{Exit, Failure};
 use owner::Owner;
 use registrar_client::RegistryClient;
+use registrar_server::DataPlace;
 
 /// The registry that a command works on.
 pub(crate) enum Destination {

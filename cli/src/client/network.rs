@@ -7,6 +7,7 @@ use http::{HeaderMap, HeaderValue, Uri};
 use registrar_client::{Credentials, Remote, TokenSource};
 use registrar_identity::read_secret_file;
 use registrar_net::{ClientOptions, HttpsClient, Proxies, Trust, read_certificates, read_roots};
+use registrar_settings::declared;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::pki_types::pem::PemObject;
 use rustls::sign::CertifiedKey;
@@ -15,8 +16,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-const DEFAULT_RETRIES: u16 = 3;
-const DEFAULT_TIMEOUT_SECONDS: u32 = 60;
+const DEFAULT_RETRIES: u16 = declared::REGISTRAR_CLIENT_RETRIES.kind.default;
+const DEFAULT_TIMEOUT_SECONDS: u32 = declared::REGISTRAR_CLIENT_TIMEOUT.kind.default;
 
 pub(super) async fn remote(profile: &Profile) -> Result<Remote, String> {
     let urls = profile.required(Setting::Url)?.split(',').map(checked_url).collect::<Result<Vec<_>, _>>()?;

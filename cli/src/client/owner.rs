@@ -1,6 +1,5 @@
 //! A registry in this process. A user who can write the data is its administrator; the routes still check and audit each change.
 
-use crate::arguments::DataPlace;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{Request, Response};
@@ -8,10 +7,16 @@ use registrar_access::{AuthMethod, Grant, Principal, Role};
 use registrar_client::InProcess;
 use registrar_http::{AccessMode, HttpService, Peer, ServerSettings, service};
 use registrar_registry::Registry;
+use registrar_server::DataPlace;
+use registrar_settings::declared;
 
 /// The settings that change an event or a verdict. A mistake in any other must not prevent the recovery from a lock-out.
-const SETTINGS: [&str; 4] =
-    ["REGISTRAR_AUDIT_DAYS", "REGISTRAR_GRANTS", "REGISTRAR_GRANTS_FILE", "REGISTRAR_POLICY_FILE"];
+const SETTINGS: [&str; 4] = [
+    declared::REGISTRAR_AUDIT_DAYS.name(),
+    declared::REGISTRAR_GRANTS.name(),
+    declared::REGISTRAR_GRANTS_FILE.name(),
+    declared::REGISTRAR_POLICY_FILE.name(),
+];
 
 pub(crate) struct Owner {
     service: HttpService,

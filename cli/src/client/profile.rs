@@ -4,6 +4,7 @@
 
 use crate::failure::{Exit, Failure};
 use registrar_identity::read_secret_file;
+use registrar_settings::declared;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
@@ -41,13 +42,29 @@ impl Setting {
         self.into()
     }
 
-    fn variable(self) -> String {
+    fn variable(self) -> &'static str {
         match self {
-            Self::Url => "SCHEMA_REGISTRY_URL".to_owned(),
-            Self::BasicAuth => "SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO".to_owned(),
-            Self::BearerToken => "SCHEMA_REGISTRY_BEARER_AUTH_TOKEN".to_owned(),
-            Self::Timeout | Self::Retries => format!("REGISTRAR_CLIENT_{}", self.key().to_uppercase()),
-            _ => format!("REGISTRAR_{}", self.key().to_uppercase()),
+            Self::Url => declared::SCHEMA_REGISTRY_URL.name(),
+            Self::ApiKeyFile => declared::REGISTRAR_API_KEY_FILE.name(),
+            Self::ApiKey => declared::REGISTRAR_API_KEY.name(),
+            Self::BearerToken => declared::SCHEMA_REGISTRY_BEARER_AUTH_TOKEN.name(),
+            Self::BasicAuthFile => declared::REGISTRAR_BASIC_AUTH_FILE.name(),
+            Self::BasicAuth => declared::SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO.name(),
+            Self::OauthTokenUrl => declared::REGISTRAR_OAUTH_TOKEN_URL.name(),
+            Self::OauthClientId => declared::REGISTRAR_OAUTH_CLIENT_ID.name(),
+            Self::OauthClientSecretFile => declared::REGISTRAR_OAUTH_CLIENT_SECRET_FILE.name(),
+            Self::OauthClientSecret => declared::REGISTRAR_OAUTH_CLIENT_SECRET.name(),
+            Self::OauthScope => declared::REGISTRAR_OAUTH_SCOPE.name(),
+            Self::LogicalCluster => declared::REGISTRAR_LOGICAL_CLUSTER.name(),
+            Self::IdentityPoolId => declared::REGISTRAR_IDENTITY_POOL_ID.name(),
+            Self::Sigv4Service => declared::REGISTRAR_SIGV4_SERVICE.name(),
+            Self::Sigv4Region => declared::REGISTRAR_SIGV4_REGION.name(),
+            Self::Sigv4Profile => declared::REGISTRAR_SIGV4_PROFILE.name(),
+            Self::CaFile => declared::REGISTRAR_CA_FILE.name(),
+            Self::ClientCertFile => declared::REGISTRAR_CLIENT_CERT_FILE.name(),
+            Self::ClientKeyFile => declared::REGISTRAR_CLIENT_KEY_FILE.name(),
+            Self::Timeout => declared::REGISTRAR_CLIENT_TIMEOUT.name(),
+            Self::Retries => declared::REGISTRAR_CLIENT_RETRIES.name(),
         }
     }
 }
@@ -74,12 +91,13 @@ impl Profile {
     /// `prefix` stands before each variable. A second registry has one, such as `SOURCE_`, and has no default profile.
     pub(crate) fn choose(url: Option<&str>, name: Option<&str>, prefix: &'static str) -> Result<Self, Failure> {
         let prefixed = |name: &str| variable(&format!("{prefix}{name}"));
-        let name = name.map(str::to_owned).or_else(|| prefixed("REGISTRAR_PROFILE").filter(|_| url.is_none()));
+        let name =
+            name.map(str::to_owned).or_else(|| prefixed(declared::REGISTRAR_PROFILE.name()).filter(|_| url.is_none()));
         if let Some(name) = name {
             let missing = || Exit::Usage.because(format!("there is no profile {name} in {}", file().display()));
             return Ok(Self::read(&name)?.ok_or_else(missing)?.with(Setting::Url, url));
         }
-        let values = Setting::VARIANTS.iter().filter_map(|&setting| Some((setting, prefixed(&setting.variable())?)));
+        let values = Setting::VARIANTS.iter().filter_map(|&setting| Some((setting, prefixed(setting.variable())?)));
         let profile =
             Self { values: values.collect(), origin: ProfileOrigin::Environment { prefix } }.with(Setting::Url, url);
         if profile.get(Setting::Url).is_some() || !prefix.is_empty() {
@@ -165,5 +183,5 @@ impl Profile {
 
 fn file() -> PathBuf {
     let folder = || variable("XDG_CONFIG_HOME").unwrap_or_else(|| variable("HOME").unwrap_or_default() + "/.config");
-    variable("REGISTRAR_PROFILES_FILE").unwrap_or_else(|| folder() + "/registrar/profiles.toml").into()
+    variable(declared::REGISTRAR_PROFILES_FILE.name()).unwrap_or_else(|| folder() + "/registrar/profiles.toml").into()
 }

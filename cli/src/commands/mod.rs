@@ -1,4 +1,4 @@
-//! The commands other than `serve` and `upgrade`.
+//! The commands, in one file each. `serve` and `upgrade` read the settings of a server, so `arguments` lists them apart.
 //!
 //! To add one, write a file with a struct that derives `clap::Args`, has examples in `after_help` and has
 //! `run(self) -> Result<(), Failure>`. It flattens `client::ServerFlags` if it calls a registry. Then add a variant and an arm here.
@@ -26,8 +26,10 @@ mod lookup;
 mod man;
 mod mode;
 mod register;
+pub(crate) mod serve;
 mod stats;
 mod subjects;
+pub(crate) mod upgrade;
 mod verify;
 mod versions;
 

@@ -1,7 +1,7 @@
 //! The actions, and the table that gives them to roles. `infra/policies` says the same in Cedar.
 
 use crate::Resource;
-use strum::{EnumString, IntoStaticStr, VariantArray};
+use strum::{EnumMessage, EnumString, IntoStaticStr, VariantArray};
 
 /// A set of actions. Each role includes those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumString, IntoStaticStr, VariantArray)]
@@ -27,8 +27,8 @@ impl Role {
     }
 }
 
-/// What a request does.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantArray)]
+/// What a request does. The doc comments of the variants are the texts of `docs/reference/actions.md`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumMessage, EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "camelCase")]
 pub enum Action {
     /// Read version, cluster id, schema types and the OpenAPI document.
@@ -91,7 +91,7 @@ pub enum Action {
     ReadAudit,
     /// Create, list, rotate and revoke keys.
     ManageKeys,
-    /// Read and change grants and own policies; explain the rights of others.
+    /// Read and change grants and custom policies; explain the rights of others.
     ManagePolicy,
 }
 

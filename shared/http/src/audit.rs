@@ -6,6 +6,7 @@ use crate::{Route, request_id};
 use http::HeaderMap;
 use registrar_access::AuthMethod;
 use registrar_registry::Registry;
+use registrar_settings::{Values, declared};
 use registrar_store::{AuditEvent, Author, EventId, EventRange, Store};
 
 /// Events of one delivery. Even the largest stay below the megabyte that CloudWatch Logs takes.
@@ -22,11 +23,18 @@ pub struct AuditOptions {
 
 impl Default for AuditOptions {
     fn default() -> Self {
-        Self { days: 400, copy_delay_seconds: 60 }
+        Self::new(&Values::default())
     }
 }
 
 impl AuditOptions {
+    pub(crate) fn new(values: &Values) -> Self {
+        Self {
+            days: values.get(&declared::REGISTRAR_AUDIT_DAYS),
+            copy_delay_seconds: values.get(&declared::REGISTRAR_AUDIT_COPY_DELAY_SECONDS),
+        }
+    }
+
     /// The registry for a request whose changes leave events.
     pub(crate) fn authored(
         &self,

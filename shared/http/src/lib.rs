@@ -41,7 +41,7 @@ mod web_pages;
 pub use answer_limit::AnswerLimit;
 pub use codecs::{CodecOptions, Codecs, Framing, WireMessage};
 pub use dto::schema_request::content_of;
-pub use environment::{ServerSettings, SettingError, VARIABLES, Variable, is_loopback};
+pub use environment::{ServerSettings, is_loopback};
 pub use gate::{AccessMode, DAY_MILLIS, Delay, GateOptions, KEY_USE, NamedPerson, Peer, ShownKey, Visitor};
 pub use key_file::parse_key_file;
 pub use log::start_log;

@@ -2,17 +2,17 @@
 
 use crate::gate::KEY_USE;
 use http::request::Parts;
+use registrar_settings::declared::RUST_LOG;
 use registrar_store::KeyId;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 use tracing_subscriber::layer::{Layer, SubscriberExt};
 use tracing_subscriber::registry::Registry;
 use tracing_subscriber::util::SubscriberInitExt;
 
-/// Starts the log, whose lines `lines` writes. `RUST_LOG` sets the level, for all or by `target=level`.
-pub fn start_log(lines: impl Layer<Registry> + Send + Sync) {
-    let value = std::env::var("RUST_LOG").ok();
-    let filter = value.and_then(|value| value.trim_matches(',').parse().ok());
-    let filter: Targets = filter.unwrap_or_else(|| Targets::new().with_default(LevelFilter::INFO));
+/// Starts the log, whose lines `lines` writes. `levels` is the value of `RUST_LOG`; one that cannot be read counts as the default.
+pub fn start_log(lines: impl Layer<Registry> + Send + Sync, levels: Option<&str>) {
+    let mut texts = levels.into_iter().chain([RUST_LOG.kind.default]);
+    let filter: Targets = texts.find_map(|text| text.trim_matches(',').parse().ok()).unwrap_or_default();
     // These lines are data: the last use of keys is made from them.
     tracing_subscriber::registry().with(lines).with(filter.with_target(KEY_USE, LevelFilter::INFO)).init();
 }

@@ -4,6 +4,7 @@ use crate::Telemetry;
 use crate::audit::AuditOptions;
 use crate::page::Limits;
 use crate::{AllowedOrigins, CodecOptions, GateOptions, PageOptions, ResponseHeaders};
+use registrar_settings::{Values, declared};
 
 /// Which routes a service offers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -18,6 +19,8 @@ pub enum Access {
 /// Options of the HTTP layer, fixed for the life of a process.
 #[derive(Clone, Debug)]
 pub struct HttpOptions {
+    /// The settings that have no field here. One has a field only if it is read often, or if tests set it.
+    pub values: Values,
     /// Which routes are offered.
     pub access: Access,
     /// Who may do what.
@@ -84,36 +87,44 @@ pub struct HttpOptions {
 
 impl Default for HttpOptions {
     fn default() -> Self {
-        const UNLIMITED: Limits = Limits { default: i32::MAX.unsigned_abs(), max: i32::MAX.unsigned_abs() };
+        Self::new(&Values::default())
+    }
+}
+
+impl HttpOptions {
+    /// Takes the settings that cannot be invalid any more. [`crate::ServerSettings::read`] adds those that need a parser or a file.
+    pub(crate) fn new(values: &Values) -> Self {
+        let limits = |default, max| Limits { default: values.get(default), max: values.get(max) };
         Self {
+            values: values.clone(),
             access: Access::All,
-            gate: GateOptions::default(),
-            audit: AuditOptions::default(),
+            gate: GateOptions::new(values),
+            audit: AuditOptions::new(values),
             telemetry: Telemetry::default(),
-            replica: false,
-            base_path: String::new(),
-            max_body_bytes: 10 * 1024 * 1024,
-            max_nesting: registrar_formats::MAX_NESTING,
-            max_values: 120_000,
-            request_seconds: 15,
-            work_seconds: 45,
-            body_seconds: 30,
-            max_bytes_in_flight: 32_000_000,
-            transport: Transport::default(),
-            gzip: true,
-            codecs: CodecOptions::default(),
+            replica: values.get(&declared::REGISTRAR_REPLICA),
+            base_path: values.get(&declared::REGISTRAR_BASE_PATH),
+            max_body_bytes: values.get(&declared::REGISTRAR_MAX_BODY_BYTES),
+            max_nesting: values.get(&declared::REGISTRAR_MAX_NESTING),
+            max_values: values.get(&declared::REGISTRAR_MAX_VALUES),
+            request_seconds: values.get(&declared::REGISTRAR_REQUEST_SECONDS),
+            work_seconds: values.get(&declared::REGISTRAR_WORK_SECONDS),
+            body_seconds: values.get(&declared::REGISTRAR_BODY_SECONDS),
+            max_bytes_in_flight: values.get(&declared::REGISTRAR_MAX_BYTES_IN_FLIGHT),
+            transport: Transport::new(values),
+            gzip: values.get(&declared::REGISTRAR_GZIP),
+            codecs: CodecOptions { is_on: values.get(&declared::REGISTRAR_CODECS), built_in: None },
             pages: PageOptions::default(),
-            schema_max_age: 0,
+            schema_max_age: values.get(&declared::REGISTRAR_SCHEMA_MAX_AGE_SECONDS),
             response_headers: ResponseHeaders::default(),
             allowed_origins: AllowedOrigins::default(),
-            legacy_conflict_code: false,
-            schema_limits: Limits { default: 1000, max: 1000 },
-            subject_limits: UNLIMITED,
-            version_limits: UNLIMITED,
-            context_limits: UNLIMITED,
-            registry_cluster_id: "schema-registry".to_owned(),
-            kafka_cluster_id: String::new(),
-            deployment: Vec::new(),
+            legacy_conflict_code: values.get(&declared::REGISTRAR_LEGACY_CONFLICT_CODE),
+            schema_limits: limits(&declared::REGISTRAR_SCHEMA_DEFAULT_LIMIT, &declared::REGISTRAR_SCHEMA_MAX_LIMIT),
+            subject_limits: limits(&declared::REGISTRAR_SUBJECT_DEFAULT_LIMIT, &declared::REGISTRAR_SUBJECT_MAX_LIMIT),
+            version_limits: limits(&declared::REGISTRAR_VERSION_DEFAULT_LIMIT, &declared::REGISTRAR_VERSION_MAX_LIMIT),
+            context_limits: limits(&declared::REGISTRAR_CONTEXT_DEFAULT_LIMIT, &declared::REGISTRAR_CONTEXT_MAX_LIMIT),
+            registry_cluster_id: values.get(&declared::REGISTRAR_CLUSTER_ID),
+            kafka_cluster_id: values.get(&declared::REGISTRAR_KAFKA_CLUSTER_ID).unwrap_or_default(),
+            deployment: values.get(&declared::REGISTRAR_DEPLOYMENT),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             commit_id: commit_id(option_env!("REGISTRAR_COMMIT")),
         }
@@ -145,13 +156,19 @@ pub struct Transport {
 
 impl Default for Transport {
     fn default() -> Self {
+        Self::new(&Values::default())
+    }
+}
+
+impl Transport {
+    fn new(values: &Values) -> Self {
         Self {
-            max_header_bytes: 64 << 10,
-            header_seconds: 60,
-            write_seconds: 30,
-            max_connections: 1_000,
-            max_running: 64,
-            heavy_threads: 1,
+            max_header_bytes: values.get(&declared::REGISTRAR_MAX_HEADER_BYTES),
+            header_seconds: values.get(&declared::REGISTRAR_HEADER_SECONDS),
+            write_seconds: values.get(&declared::REGISTRAR_WRITE_SECONDS),
+            max_connections: values.get(&declared::REGISTRAR_MAX_CONNECTIONS),
+            max_running: values.get(&declared::REGISTRAR_MAX_RUNNING),
+            heavy_threads: values.get(&declared::REGISTRAR_HEAVY_THREADS),
         }
     }
 }

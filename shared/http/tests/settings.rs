@@ -12,8 +12,7 @@ use serde_json::{Value, json};
 type Exchange = (&'static str, &'static str, Value, u16, Value);
 
 async fn check(name: &str, value: &str, exchanges: Vec<Exchange>) {
-    let mut settings = ServerSettings::default();
-    settings.set(name, value).unwrap();
+    let settings = ServerSettings::from_environment(|asked| (asked == name).then(|| value.to_owned())).unwrap();
     let registry = TestTable::Embedded.registry(instant_runtime(1)).await.registry_with(settings.registry);
     let service = service(registry, settings.http);
     for (method, target, body, status, members) in exchanges {

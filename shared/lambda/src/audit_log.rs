@@ -2,13 +2,14 @@
 
 use crate::aws::{AwsClient, AwsError, AwsService};
 use registrar_http::audit::{AuditCopy, AuditSink};
+use registrar_settings::declared;
 use registrar_store::{EventId, Store};
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
 const SERVICE: AwsService =
-    AwsService { name: "logs", target: "Logs_20140328", endpoint_variable: "REGISTRAR_LOGS_ENDPOINT" };
-const VARIABLE: &str = "REGISTRAR_AUDIT_LOG_GROUP";
+    AwsService { name: "logs", target: "Logs_20140328", endpoint_variable: declared::REGISTRAR_LOGS_ENDPOINT.name() };
+const VARIABLE: &str = declared::REGISTRAR_AUDIT_LOG_GROUP.name();
 const STREAM: &str = "registrar-audit";
 
 /// A log group, which must exist.

@@ -1,11 +1,11 @@
 //! Metrics as lines of the log, in the embedded metric format of CloudWatch (`docs/operate/monitoring.md`).
 
 use registrar_metrics::{Metric, MetricKind, Recorder, Series};
+use registrar_settings::{Values, declared};
 use serde_json::{Value, json};
 use std::io::Write;
 use std::sync::{Arc, Mutex, PoisonError};
 
-const VARIABLE: &str = "REGISTRAR_METRICS";
 /// The dimension that tells the registries of an account apart.
 const TABLE: &str = "table";
 
@@ -29,12 +29,10 @@ impl Recorder for EmbeddedMetrics {
 
 impl EmbeddedMetrics {
     /// Installs the recorder of the process; `None` if metrics are off.
-    pub(crate) fn install(table: &str, lookup: &impl Fn(&str) -> Option<String>) -> Result<Option<Arc<Self>>, String> {
-        let is_detailed = match lookup(VARIABLE).as_deref() {
-            None | Some("off") => return Ok(None),
-            Some("basic") => false,
-            Some("detailed") => true,
-            Some(other) => return Err(format!("{VARIABLE}: '{other}' is not off, basic or detailed")),
+    pub(crate) fn install(table: &str, values: &Values) -> Result<Option<Arc<Self>>, String> {
+        let is_detailed = match values.get(&declared::REGISTRAR_METRICS) {
+            "off" => return Ok(None),
+            word => word == "detailed",
         };
         let metrics = Arc::new(Self { table: table.to_owned(), is_detailed, measured: Mutex::default() });
         registrar_metrics::install(metrics.clone())?;

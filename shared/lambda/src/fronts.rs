@@ -2,11 +2,12 @@
 
 use crate::event::EventSource;
 use registrar_http::AccessMode;
+use registrar_settings::declared;
 use serde_json::Value;
 use strum::{Display, EnumString, VariantArray};
 
 /// A list of fronts, separated by commas.
-pub(crate) const VARIABLE: &str = "REGISTRAR_FRONTS";
+pub(crate) const VARIABLE: &str = declared::REGISTRAR_FRONTS.name();
 
 /// A sender of events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
@@ -49,8 +50,7 @@ impl Front {
 }
 
 /// Reads the value of [`VARIABLE`]. `writes` says whether the function may write the table.
-pub(crate) fn parse(value: Option<&str>, mode: AccessMode, writes: bool) -> Result<Vec<Front>, String> {
-    let Some(value) = value else { return Ok(vec![Front::RestApi]) };
+pub(crate) fn parse(value: &str, mode: AccessMode, writes: bool) -> Result<Vec<Front>, String> {
     let front = |name: &str| match name.parse() {
         Ok(Front::FunctionUrl | Front::LoadBalancer) if matches!(mode, AccessMode::Iam | AccessMode::Authorizer) => {
             Err(format!("{VARIABLE}: {name} needs REGISTRAR_ACCESS=keys"))

@@ -3,10 +3,11 @@
 use crate::aws::{AwsClient, AwsError};
 use crate::kms;
 use registrar_registry::{KeyMaterial, KeyProvider, KmsCall, KmsError};
+use registrar_settings::declared;
 use std::collections::BTreeMap;
 
 /// A list of ARNs of keys, separated by commas.
-pub(crate) const VARIABLE: &str = "REGISTRAR_KEK_KMS_KEY_ARNS";
+pub(crate) const VARIABLE: &str = declared::REGISTRAR_KEK_KMS_KEY_ARNS.name();
 
 /// The listed keys by their ARNs, each with a client for its region and the function's role.
 #[derive(Debug)]

@@ -2,10 +2,11 @@
 
 use crate::aws::{AwsClient, AwsError};
 use crate::kms::{self, Decrypted};
+use registrar_settings::declared;
 use registrar_store::{DataKey, Keyring, RetryBudget};
 
 /// A list of `NAME:CIPHERTEXT`, separated by commas or blanks. The first key encrypts, all decrypt.
-pub(crate) const VARIABLE: &str = "REGISTRAR_KMS_DATA_KEYS";
+pub(crate) const VARIABLE: &str = declared::REGISTRAR_KMS_DATA_KEYS.name();
 
 /// The data keys, and the KMS keys that have decrypted them.
 #[derive(Debug, Default)]

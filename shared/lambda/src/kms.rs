@@ -3,10 +3,11 @@
 use crate::aws::{AwsClient, AwsError, AwsService};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use registrar_settings::declared;
 use serde_json::{Value, json};
 
 pub(crate) const SERVICE: AwsService =
-    AwsService { name: "kms", target: "TrentService", endpoint_variable: "REGISTRAR_KMS_ENDPOINT" };
+    AwsService { name: "kms", target: "TrentService", endpoint_variable: declared::REGISTRAR_KMS_ENDPOINT.name() };
 
 /// The encryption context of a data key (`--encryption-context registrar=metadata`). KMS decrypts no ciphertext that was
 /// made with another context, and a policy can require this one.

@@ -17,6 +17,7 @@ use registrar_dynamodb::{Authorities, Connection, DynamoDb, is_bad_certificate};
 use registrar_http::{Access, CodecOptions, Pages, ServedPages, service, start_log};
 use registrar_identity::Issuers;
 use registrar_registry::Registry;
+use registrar_settings::{declared, unknown_variables};
 use registrar_store::table::counted;
 use registrar_store::{Runtime, Store, StoreError};
 use serde_json::Value;
@@ -44,10 +45,7 @@ impl std::error::Error for InitError {}
 
 /// Runs a function until Lambda ends it.
 ///
-/// `REGISTRAR_TABLE` names the table, `REGISTRAR_REGION` its region if it is not that of the function, and
-/// `REGISTRAR_ENDPOINT` its endpoint if it is not that of the region. `REGISTRAR_KMS_DATA_KEYS` holds the keys for sensitive
-/// metadata, encrypted by AWS KMS, whose endpoint `REGISTRAR_KMS_ENDPOINT` may change. `REGISTRAR_KEK_KMS_KEY_ARNS` lists the
-/// keys for shared KEKs. [`registrar_http::VARIABLES`] are the other settings.
+/// `docs/reference/settings.md` lists its settings.
 /// Credentials are read from the environment only: they do not change while an instance lives, and other
 /// sources would cost start-up time. `AWS_CA_BUNDLE` holds for every service of AWS. `docs/operate/aws-access.md` has the settings of
 /// the fronts.
@@ -69,9 +67,13 @@ async fn run_with(
     // Below this level the runtime logs whole events, and the SDK signed requests, each with their credentials.
     let no_secrets = Targets::new().with_default(LevelFilter::INFO).with_target("registrar", LevelFilter::TRACE);
     // Lambda adds the time.
-    start_log(tracing_subscriber::fmt::layer().json().without_time().with_span_list(false).and_then(no_secrets));
-    let function =
-        &init(access, codecs, pages, |name| std::env::var(name).ok().filter(|value| !value.is_empty())).await?;
+    let lines = tracing_subscriber::fmt::layer().json().without_time().with_span_list(false).and_then(no_secrets);
+    let lookup = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
+    start_log(lines, lookup(declared::RUST_LOG.name()).as_deref());
+    for warning in unknown_variables(std::env::vars_os()) {
+        tracing::warn!("{warning}");
+    }
+    let function = &init(access, codecs, pages, lookup).await?;
     let answer = move |event: LambdaEvent<Value>| async move {
         let limit = time::limit(SystemTime::now(), event.context.deadline());
         let answer = function.invoke(event.payload, limit).await;
@@ -95,7 +97,7 @@ async fn init(
     let audit_log = || AuditLog::new(&lookup, settings.http.audit.copy_delay_seconds).map_err(InitError);
     let audit_log = config.fronts.contains(&Front::AuditSchedule).then(audit_log).transpose()?;
     let connection = connection(&lookup)?;
-    let metrics = EmbeddedMetrics::install(&connection.table, &lookup).map_err(InitError)?;
+    let metrics = EmbeddedMetrics::install(&connection.table, &settings.http.values).map_err(InitError)?;
     let epilogue = Epilogue { metrics, traces: settings.http.telemetry.traces.clone() };
     let store = Store::new(counted(Arc::new(DynamoDb::connect(connection, &Runtime::system()))), Runtime::system());
     let writes = access == Access::All && !settings.http.replica;
@@ -152,9 +154,9 @@ fn connection(lookup: &impl Fn(&str) -> Option<String>) -> Result<Connection, In
     let credentials = aws::credentials(lookup).map_err(InitError)?;
     let connector = Authorities::from_environment(lookup).map_err(InitError)?.connector();
     Ok(Connection {
-        table: needed(lookup, "REGISTRAR_TABLE")?,
-        endpoint: lookup("REGISTRAR_ENDPOINT"),
-        region: lookup("REGISTRAR_REGION").or_else(|| lookup("AWS_REGION")).or_else(|| lookup("AWS_DEFAULT_REGION")),
+        table: needed(lookup, declared::REGISTRAR_TABLE.name())?,
+        endpoint: lookup(declared::REGISTRAR_ENDPOINT.name()),
+        region: [declared::REGISTRAR_REGION.name(), "AWS_REGION", "AWS_DEFAULT_REGION"].into_iter().find_map(lookup),
         credentials: Some(SharedCredentialsProvider::new(credentials)),
         http_client: Some(http_client_fn(move |_, _| connector.clone())),
     })

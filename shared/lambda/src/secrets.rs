@@ -6,14 +6,18 @@ use base64::engine::general_purpose::STANDARD;
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use registrar_identity::Issuers;
+use registrar_settings::declared;
 use serde_json::json;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 
-pub(crate) const SERVICE: AwsService =
-    AwsService { name: "secretsmanager", target: "secretsmanager", endpoint_variable: "REGISTRAR_SECRETS_ENDPOINT" };
+pub(crate) const SERVICE: AwsService = AwsService {
+    name: "secretsmanager",
+    target: "secretsmanager",
+    endpoint_variable: declared::REGISTRAR_SECRETS_ENDPOINT.name(),
+};
 
 /// The time after which a changed secret counts.
 const MAX_AGE: Duration = Duration::from_mins(5);

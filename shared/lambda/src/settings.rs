@@ -1,11 +1,16 @@
 //! The settings of a function: those of every server, closed by default, and those of its fronts.
 
 use crate::{EventConfig, fronts, kek_keys};
-use registrar_http::{Access, AccessMode, ServerSettings, Telemetry};
+use registrar_http::{Access, AccessMode, ServerSettings};
+use registrar_settings::{About, Readers, SettingError, Values, declared};
 
 /// A bcrypt hash would be computed again by each instance, and a function has no connection whose address names a proxy.
-const ONLY_FOR_SERVE: [&str; 3] = ["REGISTRAR_HTPASSWD_FILE", "REGISTRAR_PROXIES", "REGISTRAR_FORWARDERS"];
-const MTLS: &str = "REGISTRAR_LOAD_BALANCER_MTLS";
+const ONLY_FOR_SERVE: [&str; 3] = [
+    declared::REGISTRAR_HTPASSWD_FILE.name(),
+    declared::REGISTRAR_PROXIES.name(),
+    declared::REGISTRAR_FORWARDERS.name(),
+];
+const LOCAL_KMS: &str = declared::REGISTRAR_LOCAL_KMS_SECRET.name();
 
 /// Reads the environment. An error names the variable.
 pub(crate) fn read(
@@ -15,26 +20,33 @@ pub(crate) fn read(
     if let Some(name) = ONLY_FOR_SERVE.into_iter().find(|name| lookup(name).is_some()) {
         return Err(format!("{name} is only for serve; use keys or tokens"));
     }
-    let mut settings = ServerSettings::from_environment(lookup).map_err(|error| error.to_string())?;
-    if !settings.registry.key_providers.is_empty() {
-        return Err(format!("REGISTRAR_LOCAL_KMS_SECRET is only for serve; use {}", kek_keys::VARIABLE));
+    if lookup(LOCAL_KMS).is_some_and(|secret| !secret.trim().is_empty()) {
+        return Err(format!("{LOCAL_KMS} is only for serve; use {}", kek_keys::VARIABLE));
     }
+    let values = Values::from_variables(About::is_for_functions, lookup).map_err(|error| message(&error))?;
+    let mut settings = ServerSettings::read(&values).map_err(|error| message(&error))?;
     let http = &mut settings.http;
     http.access = access;
-    http.telemetry = Telemetry::from_environment(lookup)?;
     http.telemetry.log_warning();
     // Instances share no counter.
     http.gate.requests_per_second = 0;
     let mode = *http.gate.mode.get_or_insert(AccessMode::Keys);
-    let is_true = |value: String| value.parse().map_err(|_| format!("{MTLS}: '{value}' is not true or false"));
     let config = EventConfig {
         base_path: std::mem::take(&mut http.base_path),
-        fronts: fronts::parse(lookup(fronts::VARIABLE).as_deref(), mode, access == Access::All && !http.replica)?,
+        fronts: fronts::parse(&values.get(&declared::REGISTRAR_FRONTS), mode, access == Access::All && !http.replica)?,
         mode,
-        load_balancer_mtls: lookup(MTLS).map_or(Ok(false), is_true)?,
+        load_balancer_mtls: values.get(&declared::REGISTRAR_LOAD_BALANCER_MTLS),
         ..EventConfig::default()
     };
     Ok((settings, config))
+}
+
+/// A setting that only functions have is refused in the same form as a front.
+fn message(error: &SettingError) -> String {
+    match declared::by_name(error.name).map(|setting| setting.about().readers) {
+        Some(Readers::Functions) => format!("{}: '{}' is not {}", error.name, error.value, error.values),
+        _ => error.to_string(),
+    }
 }
 
 #[cfg(test)]

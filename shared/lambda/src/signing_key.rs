@@ -4,12 +4,13 @@ use crate::aws::AwsClient;
 use crate::secrets;
 use futures_util::future::BoxFuture;
 use registrar_http::SigningKey;
+use registrar_settings::declared;
 use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use tokio::sync::Mutex;
 
-pub(crate) const VARIABLE: &str = "REGISTRAR_UI_KEY_ARN";
+pub(crate) const VARIABLE: &str = declared::REGISTRAR_UI_KEY_ARN.name();
 
 /// The time after which a new value counts. An older one is never used, so a rotation holds also while Secrets Manager fails.
 const MAX_AGE: Duration = Duration::from_mins(1);

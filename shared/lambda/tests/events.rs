@@ -223,8 +223,8 @@ async fn a_refused_head_has_no_body() {
 #[tokio::test]
 async fn refusals_have_the_headers_of_every_answer() {
     let (memory, _) = filled().await;
-    let mut settings = ServerSettings::default();
-    settings.set("REGISTRAR_RESPONSE_HEADERS", "add X-A: 1, add X-A: 2").unwrap();
+    let variable = |name: &str| (name == "REGISTRAR_RESPONSE_HEADERS").then(|| "add X-A: 1, add X-A: 2".to_owned());
+    let settings = ServerSettings::from_environment(variable).unwrap();
     let service = service(memory.registry.clone(), settings.http);
     let config = EventConfig { max_answer_bytes: 2_000, ..EventConfig::default() };
     let http_api = json!({"version": "2.0", "rawPath": "/subjects", "requestContext": {

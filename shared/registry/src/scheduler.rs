@@ -10,7 +10,7 @@ use std::hash::{Hash, Hasher};
 use std::pin::Pin;
 
 /// Longest text that takes only some milliseconds of work. It is the default of [`crate::Settings::long_work_bytes`].
-pub const LIGHT_BYTES: usize = 32 << 10;
+pub const LIGHT_BYTES: usize = registrar_settings::declared::REGISTRAR_LONG_WORK_BYTES.kind.default;
 
 /// The steps of a check that take about as long as [`LIGHT_BYTES`] of text.
 const LIGHT_STEPS: u64 = 20_000;

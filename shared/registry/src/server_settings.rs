@@ -3,16 +3,17 @@
 use crate::{KeyProvider, SchemaRequest};
 use registrar_formats::ProtobufRules;
 use registrar_model::{ConfigUpdate, IdRange, Level, NamePattern, RuleSet, SchemaType, Update};
-use registrar_store::MAX_PINS_PER_COMMIT;
+use registrar_settings::{Values, declared};
 use std::sync::Arc;
 
-/// The pins of this many references are written well within the time of one request.
-pub const MAX_REFERENCES: usize = 1_000;
+pub use declared::MAX_REFERENCES;
 
 /// Server settings (rest-api.md appendix C), and limits that the reference does not have.
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is one independent setting of the reference")]
 pub struct Settings {
+    /// The settings that have no field here. One has a field only if it is read often, or if tests set it.
+    pub values: Values,
     /// Compatibility level where none is set.
     pub default_level: Level,
     /// Whether modes may be changed.
@@ -21,8 +22,6 @@ pub struct Settings {
     pub validate_fields: bool,
     /// Default of the configuration member `validateNewSchemas`.
     pub validate_new_schemas: bool,
-    /// Whether an empty or `*` subject is refused on register.
-    pub reject_empty_subject: bool,
     /// Whether a new version or draft needs a subject that is [strict](registrar_model::Subject::is_strict).
     pub strict_subject_names: bool,
     /// Whether a new version needs the right to approve drafts.
@@ -31,8 +30,6 @@ pub struct Settings {
     pub self_approval: bool,
     /// Whether one reference name at two versions is an error.
     pub strict_reference_versions: bool,
-    /// Whether a check says which schema would be accepted instead, if it knows.
-    pub compatibility_advice: bool,
     /// Whether rule sets are dropped from requests, as Confluent's open server does.
     pub drop_rule_sets: bool,
     /// Whether associations are offered; otherwise their paths are unknown.
@@ -51,7 +48,7 @@ pub struct Settings {
     pub id_range: IdRange,
     /// Most references of one schema; not more than [`MAX_REFERENCES`].
     pub max_references: usize,
-    /// Most pins that one transaction removes; not more than [`MAX_PINS_PER_COMMIT`].
+    /// Most pins that one transaction removes; not more than [`registrar_store::MAX_PINS_PER_COMMIT`].
     pub pins_per_commit: usize,
     /// Most schemas that one schema may reach through references.
     pub max_reference_closure: usize,
@@ -69,8 +66,6 @@ pub struct Settings {
     pub long_work_bytes: usize,
     /// Most bytes of schemas that one answer lists.
     pub max_answer_bytes: usize,
-    /// Most bytes of memory for items of an embedded table; 0 for no cache.
-    pub item_cache_bytes: usize,
     /// Most bytes of memory for what follows from schema texts: stored texts, hashes, parsed schemas; 0 for no cache.
     pub schema_cache_bytes: usize,
     /// Schema types that can be registered, in the order `GET /schemas/types` lists them.
@@ -78,6 +73,42 @@ pub struct Settings {
 }
 
 impl Settings {
+    /// Takes the given values, and the declared defaults for the others. It has no key provider.
+    pub fn new(values: &Values) -> Self {
+        let has_older_rules = values.get(&declared::REGISTRAR_PROTOBUF_RULES) == "8.1.1";
+        Self {
+            values: values.clone(),
+            default_level: values.get(&declared::REGISTRAR_COMPATIBILITY_LEVEL),
+            mode_mutability: values.get(&declared::REGISTRAR_MODE_MUTABILITY),
+            validate_fields: values.get(&declared::REGISTRAR_VALIDATE_FIELDS),
+            validate_new_schemas: values.get(&declared::REGISTRAR_VALIDATE_NEW_SCHEMAS),
+            strict_subject_names: values.get(&declared::REGISTRAR_STRICT_SUBJECT_NAMES),
+            require_approval: values.get(&declared::REGISTRAR_REQUIRE_APPROVAL),
+            self_approval: values.get(&declared::REGISTRAR_SELF_APPROVAL),
+            strict_reference_versions: values.get(&declared::REGISTRAR_STRICT_REFERENCE_VERSIONS),
+            drop_rule_sets: values.get(&declared::REGISTRAR_DROP_RULE_SETS),
+            associations: values.get(&declared::REGISTRAR_ASSOCIATIONS),
+            search: values.get(&declared::REGISTRAR_SEARCH),
+            ids_by_subject: values.get(&declared::REGISTRAR_IDS_BY) == "subject",
+            searched_contexts: values.get(&declared::REGISTRAR_SEARCHED_CONTEXTS),
+            key_providers: Vec::new(),
+            protobuf_rules: if has_older_rules { ProtobufRules::UpTo8_3_1 } else { ProtobufRules::Newest },
+            id_range: values.get(&declared::REGISTRAR_ID_RANGE),
+            max_references: values.get(&declared::REGISTRAR_MAX_REFERENCES),
+            pins_per_commit: values.get(&declared::REGISTRAR_PINS_PER_COMMIT),
+            max_reference_closure: values.get(&declared::REGISTRAR_MAX_REFERENCE_CLOSURE),
+            max_schema_bytes: values.get(&declared::REGISTRAR_MAX_SCHEMA_BYTES),
+            max_referenced_bytes: values.get(&declared::REGISTRAR_MAX_REFERENCED_BYTES),
+            max_nesting: values.get(&declared::REGISTRAR_MAX_NESTING),
+            max_values: values.get(&declared::REGISTRAR_MAX_VALUES),
+            max_check_steps: values.get(&declared::REGISTRAR_MAX_CHECK_STEPS),
+            long_work_bytes: values.get(&declared::REGISTRAR_LONG_WORK_BYTES),
+            max_answer_bytes: values.get(&declared::REGISTRAR_MAX_ANSWER_BYTES),
+            schema_cache_bytes: values.get(&declared::REGISTRAR_SCHEMA_CACHE_BYTES),
+            schema_types: SchemaType::ALL.to_vec(),
+        }
+    }
+
     /// Drops the parts of a request that this server does not keep (rest-api.md §6.12).
     pub(crate) fn restrict(&self, request: &mut SchemaRequest) {
         if self.drop_rule_sets {
@@ -97,38 +128,6 @@ impl Settings {
 
 impl Default for Settings {
     fn default() -> Self {
-        Self {
-            default_level: Level::Backward,
-            mode_mutability: true,
-            validate_fields: false,
-            validate_new_schemas: true,
-            reject_empty_subject: false,
-            strict_subject_names: false,
-            require_approval: false,
-            self_approval: false,
-            strict_reference_versions: false,
-            associations: true,
-            search: true,
-            ids_by_subject: false,
-            searched_contexts: vec![NamePattern::ALL],
-            key_providers: Vec::new(),
-            compatibility_advice: false,
-            drop_rule_sets: false,
-            protobuf_rules: ProtobufRules::Newest,
-            id_range: IdRange::ALL,
-            max_references: MAX_REFERENCES,
-            pins_per_commit: MAX_PINS_PER_COMMIT,
-            max_reference_closure: 1_000,
-            max_schema_bytes: 4_500_000,
-            max_referenced_bytes: 9_000_000,
-            max_nesting: registrar_formats::MAX_NESTING,
-            max_values: 120_000,
-            max_check_steps: registrar_formats::DEFAULT_STEPS,
-            long_work_bytes: crate::LIGHT_BYTES,
-            max_answer_bytes: 10_000_000,
-            item_cache_bytes: 64_000_000,
-            schema_cache_bytes: 64_000_000,
-            schema_types: SchemaType::ALL.to_vec(),
-        }
+        Self::new(&Values::default())
     }
 }

@@ -1,41 +1,21 @@
-//! The variables of the pages (`docs/guides/web-ui.md`).
+//! The settings of the web UI (`docs/guides/web-ui.md`).
 
-use super::{BOOLEAN, Variable, boolean, set};
-use crate::PAGES_PATH;
+use crate::{PAGES_PATH, PageOptions};
 use http::Uri;
+use registrar_settings::{SettingError, Values, declared};
 use std::net::IpAddr;
 
-pub(super) static VARIABLES: &[Variable] = &[
-    Variable {
-        name: "REGISTRAR_UI",
-        values: BOOLEAN,
-        meaning: "offer the pages for people at /ui; default true; only serve",
-        set: |settings, value| set(&mut settings.http.pages.are_off, boolean(value).map(|is_on| !is_on)),
-    },
-    Variable {
-        name: "REGISTRAR_UI_URL",
-        values: "an https address that ends in /ui, or an http address on loopback",
-        meaning: "public address of the pages; needed for OIDC, and behind a proxy that changes host or path; default that \
-                  of each request",
-        set: |settings, value| set(&mut settings.http.pages.url, pages_url(value).map(Some)),
-    },
-    Variable {
-        name: "REGISTRAR_UI_DASHBOARD_URL",
-        values: "an http or https address",
-        meaning: "dashboard with verdicts and latency, to which the statistics link; default none",
-        set: |settings, value| {
-            let is_valid = value.parse().is_ok_and(|url: Uri| matches!(url.scheme_str(), Some("http" | "https")));
-            set(&mut settings.http.pages.dashboard_url, is_valid.then(|| Some(value.to_owned())))
-        },
-    },
-    Variable {
-        name: "REGISTRAR_UI_KEY_FILE",
-        values: "a file",
-        meaning: "key that signs the sessions of the pages, generated if missing; default ui-signing-key in the data \
-                  folder, else in memory; only serve",
-        set: |settings, value| set(&mut settings.http.pages.key_file, Some(Some(value.into()))),
-    },
-];
+pub(super) fn read(values: &Values) -> Result<PageOptions, SettingError> {
+    let web_address = |text: &str| {
+        let is_valid = text.parse().is_ok_and(|url: Uri| matches!(url.scheme_str(), Some("http" | "https")));
+        is_valid.then(|| text.to_owned()).ok_or(None)
+    };
+    Ok(PageOptions {
+        url: values.parse(&declared::REGISTRAR_UI_URL, |text| pages_url(text).ok_or(None))?,
+        dashboard_url: values.parse(&declared::REGISTRAR_UI_DASHBOARD_URL, web_address)?,
+        served: None,
+    })
+}
 
 /// Whether the host of an address is this machine. Only there do the pages work without TLS.
 pub fn is_loopback(host: &str) -> bool {

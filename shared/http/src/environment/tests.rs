@@ -1,6 +1,10 @@
 //! Every variable changes its setting, and invalid values are refused.
 
 use super::*;
+use registrar_formats::{DEFAULT_STEPS, MAX_NESTING, ProtobufRules};
+use registrar_model::{IdRange, Level};
+use registrar_settings::Declared;
+use registrar_store::MAX_PINS_PER_COMMIT;
 
 fn with(name: &str, value: &str) -> Result<ServerSettings, SettingError> {
     ServerSettings::from_environment(|asked| (asked == name).then(|| value.to_owned()))
@@ -14,8 +18,9 @@ fn values_arrive() {
     assert!(!with("REGISTRAR_MODE_MUTABILITY", "False").unwrap().registry.mode_mutability);
     assert!(with("REGISTRAR_VALIDATE_FIELDS", "true").unwrap().registry.validate_fields);
     assert!(!with("REGISTRAR_VALIDATE_NEW_SCHEMAS", "false").unwrap().registry.validate_new_schemas);
-    assert!(with("REGISTRAR_COMPATIBILITY_ADVICE", "true").unwrap().registry.compatibility_advice);
-    assert!(with("REGISTRAR_REJECT_EMPTY_SUBJECT", "true").unwrap().registry.reject_empty_subject);
+    for setting in [&declared::REGISTRAR_COMPATIBILITY_ADVICE, &declared::REGISTRAR_REJECT_EMPTY_SUBJECT] {
+        assert!(with(setting.name(), "true").unwrap().registry.values.get(setting));
+    }
     assert!(with("REGISTRAR_STRICT_REFERENCE_VERSIONS", "true").unwrap().registry.strict_reference_versions);
     assert!(with("REGISTRAR_DROP_RULE_SETS", "true").unwrap().registry.drop_rule_sets);
     assert!(!with("REGISTRAR_ASSOCIATIONS", "false").unwrap().registry.associations);
@@ -59,6 +64,16 @@ fn values_arrive() {
     assert_eq!(with("REGISTRAR_KAFKA_CLUSTER_ID", "k").unwrap().http.kafka_cluster_id, "k");
     assert_eq!(with("REGISTRAR_DEPLOYMENT", "a, b,").unwrap().http.deployment, ["a", "b"]);
     assert!(with("REGISTRAR_MODE_MUTABILITY", " ").unwrap().registry.mode_mutability);
+}
+
+#[test]
+fn the_declarations_agree_with_the_limits_of_formats_and_store() {
+    for (setting, most) in
+        [(&declared::REGISTRAR_MAX_NESTING, MAX_NESTING), (&declared::REGISTRAR_PINS_PER_COMMIT, MAX_PINS_PER_COMMIT)]
+    {
+        assert!(setting.kind.default == most && !setting.accepts(&(most + 1).to_string()), "{}", setting.name());
+    }
+    assert_eq!(declared::REGISTRAR_MAX_CHECK_STEPS.kind.default, DEFAULT_STEPS);
 }
 
 #[test]

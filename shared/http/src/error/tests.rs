@@ -1,7 +1,6 @@
 //! Every variant with its code and text, as rest-api.md §5 and §1.8 give them.
 
 use super::*;
-use crate::VARIABLES;
 use registrar_model::{Rule, RuleSet, SchemaContent, SchemaId, SchemaType, Version, VersionSpec};
 use registrar_registry::Posted;
 
@@ -39,7 +38,7 @@ fn check(failure: impl Into<Failure>, status: u16, code: u16, message: &str) {
     assert_eq!(detail.is_some(), status >= 500, "the log gets what the client does not");
     if let Some((_, setting)) = message.rsplit_once("(REGISTRAR_") {
         let name = format!("REGISTRAR_{}", setting.trim_end_matches(')'));
-        assert!(VARIABLES.iter().any(|variable| variable.name == name), "no setting is called {name}");
+        assert!(registrar_settings::declared::by_name(&name).is_some(), "no setting is called {name}");
     }
 }
 

@@ -4,6 +4,7 @@ use ipnet::IpNet;
 use registrar_access::Grants;
 use registrar_cedar::Policies;
 use registrar_identity::{CertificateRules, Htpasswd, Issuers};
+use registrar_settings::{Values, declared};
 use std::sync::Arc;
 use strum::{EnumString, IntoStaticStr};
 
@@ -52,9 +53,16 @@ pub struct GateOptions {
 
 impl Default for GateOptions {
     fn default() -> Self {
+        Self::new(&Values::default())
+    }
+}
+
+impl GateOptions {
+    /// Takes the settings that need no parser and no file.
+    pub(crate) fn new(values: &Values) -> Self {
         Self {
             mode: None,
-            anonymous_read: false,
+            anonymous_read: values.get(&declared::REGISTRAR_ANONYMOUS_READ),
             issuers: None,
             htpasswd: None,
             certificate_rules: None,
@@ -62,13 +70,11 @@ impl Default for GateOptions {
             forwarders: Vec::new(),
             grants: Vec::new(),
             policy_text: String::new(),
-            cache_seconds: 0,
-            requests_per_second: 10_000,
+            cache_seconds: values.get(&declared::REGISTRAR_ACCESS_CACHE_SECONDS),
+            requests_per_second: values.get(&declared::REGISTRAR_REQUESTS_PER_SECOND),
         }
     }
-}
 
-impl GateOptions {
     /// Whether a setting names principals or rights, which an open registry would ignore.
     pub fn names_rights(&self) -> bool {
         let sources = self.issuers.is_some() || self.htpasswd.is_some() || self.certificate_rules.is_some();

@@ -15,7 +15,6 @@ use futures_util::future::BoxFuture;
 use http::request::Parts;
 use http::{Response, StatusCode};
 use std::fmt::Debug;
-use std::path::PathBuf;
 use std::sync::Arc;
 
 /// The path of the pages, after the base path.
@@ -42,14 +41,10 @@ pub trait SigningKey: Debug + Send + Sync {
 /// The settings of the pages.
 #[derive(Clone, Debug, Default)]
 pub struct PageOptions {
-    /// Whether `serve` leaves them out.
-    pub are_off: bool,
     /// Their public address, such as `https://registry.example.com/ui`, without a slash at the end.
     pub url: Option<String>,
     /// The address of the dashboard with verdicts and latency.
     pub dashboard_url: Option<String>,
-    /// The file of the signing key of `serve`, if it is not that in the data folder.
-    pub key_file: Option<PathBuf>,
     /// `None` if the program serves no pages.
     pub served: Option<ServedPages>,
 }

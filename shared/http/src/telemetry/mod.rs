@@ -9,9 +9,8 @@ mod watch;
 pub use traces::Traces;
 pub(crate) use watch::Watch;
 
+use registrar_settings::{Values, declared};
 use std::sync::Arc;
-
-const REQUEST_LOG: &str = "REGISTRAR_REQUEST_LOG";
 
 /// The settings of the log of requests and of traces. By default both are off.
 #[derive(Clone, Debug, Default)]
@@ -25,19 +24,17 @@ pub struct Telemetry {
 }
 
 impl Telemetry {
-    /// Reads `REGISTRAR_REQUEST_LOG` and the variables of OpenTelemetry. An error names the variable.
+    /// Reads `REGISTRAR_REQUEST_LOG` and the variables of OpenTelemetry.
     ///
     /// The variables of OpenTelemetry are often set for all programs of a host or a cluster, so one that cannot be followed is no
     /// error. It switches traces off, and [`Self::log_warning`] names it.
-    pub fn from_environment(lookup: &dyn Fn(&str) -> Option<String>) -> Result<Self, String> {
-        let lookup = |name: &str| lookup(name).filter(|value| !value.is_empty());
-        let flag = |value: String| value.parse().map_err(|_| format!("{REQUEST_LOG}: '{value}' is not true or false"));
-        let otel = otel_settings::read(&lookup);
-        Ok(Self {
-            logs_requests: lookup(REQUEST_LOG).map_or(Ok(false), flag)?,
+    pub(crate) fn read(values: &Values) -> Self {
+        let otel = otel_settings::read(&|name| values.text(name));
+        Self {
+            logs_requests: values.get(&declared::REGISTRAR_REQUEST_LOG),
             why_no_traces: otel.as_ref().err().cloned(),
             traces: otel.ok().flatten().map(Traces::new).map(Arc::new),
-        })
+        }
     }
 
     /// Logs why traces are off although the environment asks for them. The settings may be read before there is a log.

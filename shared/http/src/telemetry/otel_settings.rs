@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
+/// Returns the value of a variable, or else its declared default.
 type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 #[derive(Debug)]
@@ -40,9 +41,9 @@ pub(super) fn read(lookup: Lookup<'_>) -> Result<Option<OtelSettings>, String> {
         collector: collector.map_err(|why| format!("{certificate}: {why}"))?,
         sampler: sampler(lookup)?,
         resource: resource(lookup)?,
-        timeout: Duration::from_millis(number(lookup, &exporter_variable(lookup, "TIMEOUT"), 10_000)?),
-        interval: Duration::from_millis(number(lookup, "OTEL_BSP_SCHEDULE_DELAY", 5_000)?),
-        most_spans: number(lookup, "OTEL_BSP_MAX_QUEUE_SIZE", 2_048)?,
+        timeout: Duration::from_millis(number(lookup, &exporter_variable(lookup, "TIMEOUT"))?),
+        interval: Duration::from_millis(number(lookup, "OTEL_BSP_SCHEDULE_DELAY")?),
+        most_spans: number(lookup, "OTEL_BSP_MAX_QUEUE_SIZE")?,
     }))
 }
 
@@ -82,7 +83,7 @@ fn resource(lookup: Lookup<'_>) -> Result<BTreeMap<String, String>, String> {
 }
 
 fn sampler(lookup: Lookup<'_>) -> Result<Sampler, String> {
-    let name = lookup("OTEL_TRACES_SAMPLER").unwrap_or_else(|| "parentbased_always_on".to_owned());
+    let name = lookup("OTEL_TRACES_SAMPLER").unwrap_or_default();
     let of_roots = name.strip_prefix("parentbased_");
     let ratio = |value: String| {
         let ratio = serde_json::from_str(&value).ok().filter(|ratio| (0.0..=1.0).contains(ratio));
@@ -91,14 +92,14 @@ fn sampler(lookup: Lookup<'_>) -> Result<Sampler, String> {
     let ratio = match of_roots.unwrap_or(&name) {
         "always_on" => 1.0,
         "always_off" => 0.0,
-        "traceidratio" => lookup("OTEL_TRACES_SAMPLER_ARG").map_or(Ok(1.0), ratio)?,
+        "traceidratio" => ratio(lookup("OTEL_TRACES_SAMPLER_ARG").unwrap_or_default())?,
         other => return Err(format!("OTEL_TRACES_SAMPLER: '{other}' is not always_on, always_off or traceidratio")),
     };
     Ok(Sampler { follows_parent: of_roots.is_some(), ratio })
 }
 
-fn number(lookup: Lookup<'_>, name: &str, default: u64) -> Result<u64, String> {
-    let Some(value) = lookup(name) else { return Ok(default) };
+fn number(lookup: Lookup<'_>, name: &str) -> Result<u64, String> {
+    let value = lookup(name).unwrap_or_default();
     value.parse().ok().filter(|&number| number > 0).ok_or_else(|| format!("{name}: '{value}' is not a number above 0"))
 }
 

@@ -8,6 +8,7 @@ use crate::{Registry, RegistryError};
 use registrar_formats::Budget;
 use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
 use registrar_model::{Level, SchemaContent, Subject};
+use registrar_settings::declared::REGISTRAR_COMPATIBILITY_ADVICE;
 use registrar_store::VersionRow;
 
 impl Registry {
@@ -107,7 +108,7 @@ impl Registry {
             level: config.level,
             policy: config.policy,
             protobuf: self.settings.protobuf_rules,
-            advice: self.settings.compatibility_advice,
+            advice: self.settings.values.get(&REGISTRAR_COMPATIBILITY_ADVICE),
         };
         let old = (&old, row.version, content.text.as_str());
         let new = candidate.schema_to_compare()?;

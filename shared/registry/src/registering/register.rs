@@ -10,6 +10,7 @@ use crate::schema::{ContentRead, Normalize};
 use crate::{ForeseenAnswer, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest};
 use registrar_access::{Action, Resource};
 use registrar_model::{SchemaId, Subject};
+use registrar_settings::declared::REGISTRAR_REJECT_EMPTY_SUBJECT;
 use registrar_store::{ProtocolStep, VersionRow};
 
 impl Registry {
@@ -36,7 +37,7 @@ impl Registry {
     }
 
     pub(crate) fn check_name(&self, subject: &Subject) -> Result<(), RegistryError> {
-        let refused = self.settings.reject_empty_subject && matches!(subject.name(), "" | "*");
+        let refused = matches!(subject.name(), "" | "*") && self.settings.values.get(&REGISTRAR_REJECT_EMPTY_SUBJECT);
         if refused || subject.check().is_err() {
             return Err(RegistryError::InvalidSubject(subject.clone()));
         }

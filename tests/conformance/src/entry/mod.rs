@@ -19,7 +19,8 @@ use crate::Result;
 use crate::case::{Environment, Restart};
 use crate::exchange::{Reply, Request};
 use registrar_harness::Items;
-use registrar_http::{ServerSettings, VARIABLES};
+use registrar_http::ServerSettings;
+use registrar_settings::declared;
 
 /// A way for requests to reach the registry.
 pub trait EntryPoint: Sync {
@@ -67,7 +68,8 @@ pub trait Session {
 
 /// The settings of a server with these variables. A variable that no server reads is an error in the case.
 fn settings(environment: &Environment) -> Result<ServerSettings> {
-    let unknown = environment.keys().find(|name| VARIABLES.iter().all(|variable| variable.name != name.as_str()));
+    let unknown =
+        environment.keys().find(|name| !declared::by_name(name).is_some_and(|setting| setting.about().is_for_serve()));
     if let Some(name) = unknown {
         return Err(format!("no server reads the variable {name}"));
     }

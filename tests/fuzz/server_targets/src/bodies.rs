@@ -82,6 +82,7 @@ fn split_line(request: &[u8]) -> (&[u8], &[u8]) {
 
 pub(crate) fn server(table: &InMemory, lines: &[&[u8]]) -> HttpService {
     let mut settings = ServerSettings::default();
+    let mut variables = Vec::new();
     let mut store = table.store.clone();
     for line in lines.iter().flat_map(|part| part.split(|&byte| byte == b'\n' || byte == b'=')) {
         let Ok(line) = std::str::from_utf8(line) else { continue };
@@ -90,8 +91,14 @@ pub(crate) fn server(table: &InMemory, lines: &[&[u8]]) -> HttpService {
             store = store.with_keys(key.unwrap_or_default());
         }
         if let Some((name, value)) = line.split_once(' ') {
-            // A refused change of settings changes nothing.
-            let _ = settings.set(name, value);
+            variables.push((name, value));
+            let last =
+                |asked: &str| variables.iter().rfind(|(name, _)| *name == asked).map(|(_, value)| (*value).to_owned());
+            match ServerSettings::from_environment(last) {
+                Ok(changed) => settings = changed,
+                // A refused change of settings changes nothing.
+                Err(_) => variables.truncate(variables.len() - 1),
+            }
         }
     }
     service(Registry::new(store, settings.registry), settings.http)

@@ -338,9 +338,8 @@ fn files(data: &[u8]) {
     if let Err(error) = parse_key_file(&text) {
         assert!(!error.is_empty() && !error.contains('\n'), "{error:?}");
     }
-    let mut settings = ServerSettings::default();
     for (name, value) in text.lines().filter_map(|line| line.split_once('=')) {
-        if let Err(error) = settings.set(name, value) {
+        if let Err(error) = ServerSettings::from_environment(|asked| (asked == name).then(|| value.to_owned())) {
             assert!(error.to_string().starts_with(name), "{error}");
         }
     }

@@ -1,6 +1,6 @@
 //! `registrar serve --probe`: the health check of an image without a shell. It finds the server by the settings of `serve`.
 
-use crate::arguments::ServeArguments;
+use crate::options::ServeOptions;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::time::Duration;
@@ -9,11 +9,11 @@ const TIMEOUT: Duration = Duration::from_secs(4);
 const MAX_STATUS_BYTES: u64 = 200;
 
 /// Succeeds if `/ready` answers 200. A container engine knows only the exit statuses 0 and 1.
-pub(crate) fn probe(server: &ServeArguments) -> Result<(), String> {
+pub fn probe(server: &ServeOptions) -> Result<(), String> {
     ask(server).map_err(|error| format!("{} is not ready: {error}", server.listen))
 }
 
-fn ask(server: &ServeArguments) -> io::Result<()> {
+fn ask(server: &ServeOptions) -> io::Result<()> {
     let mut stream = TcpStream::connect(&server.listen)?;
     // The probe has no client certificate, and does not know the authority of the server's certificate.
     if server.tls.is_some() {

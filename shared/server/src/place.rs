@@ -1,18 +1,40 @@
 //! Opening the data: an embedded table or one in DynamoDB.
 
-use crate::arguments::DataPlace;
 use crate::trace::traced;
 use crate::{dynamodb, upgrade};
 use registrar_embedded::{Cached, Folder, ItemCache, Memory};
 use registrar_http::ServerSettings;
+use registrar_settings::{Declared, Origin, Values, declared};
 use registrar_store::table::{Table, counted};
 use registrar_store::{Keyring, Runtime, Store};
 use std::fmt;
+use std::path::PathBuf;
 use std::sync::Arc;
 
+/// The place of the data.
+#[derive(Debug, PartialEq, Eq)]
+pub enum DataPlace {
+    /// An embedded database in a folder.
+    Folder(PathBuf),
+    /// An embedded database in memory.
+    Memory,
+    /// A DynamoDB table.
+    Table {
+        /// The name of the table.
+        name: String,
+        /// The endpoint, if it is not that of the region.
+        endpoint: Option<String>,
+        /// The region, if it is not that of the AWS configuration.
+        region: Option<String>,
+        /// Whether a missing table is created.
+        create: bool,
+    },
+}
+
 /// A store that is ready for use. A folder stays locked until the last clone of its store is dropped.
-pub(crate) struct Opened {
-    pub(crate) store: Store,
+pub struct Opened {
+    /// The data.
+    pub store: Store,
     pub(crate) is_read_only: bool,
 }
 
@@ -28,8 +50,34 @@ impl fmt::Display for DataPlace {
 }
 
 impl DataPlace {
+    /// Returns the place that the settings name.
+    pub fn read(values: &Values) -> Result<Self, String> {
+        let (data, in_memory, table) =
+            (&declared::REGISTRAR_DATA, &declared::REGISTRAR_IN_MEMORY, &declared::REGISTRAR_TABLE);
+        let in_memory = values.label(in_memory).filter(|_| values.get(in_memory));
+        let chosen: Vec<_> =
+            [values.label(data), in_memory.clone(), values.label(table)].into_iter().flatten().collect();
+        if chosen.len() > 1 {
+            return Err(format!(
+                "--data, --in-memory and --table exclude each other (also as REGISTRAR_DATA, REGISTRAR_IN_MEMORY and \
+                 REGISTRAR_TABLE); these are set: {}",
+                chosen.join("; ")
+            ));
+        }
+        let Some(name) = values.get(table) else {
+            refuse_flags_of_table(values)?;
+            return Ok(if in_memory.is_some() { Self::Memory } else { Self::Folder(values.get(data).into()) });
+        };
+        Ok(Self::Table {
+            name,
+            endpoint: values.get(&declared::REGISTRAR_ENDPOINT),
+            region: values.get(&declared::REGISTRAR_REGION),
+            create: values.get(&declared::REGISTRAR_CREATE_TABLE),
+        })
+    }
+
     /// Opens the data, with a cache of `cache_bytes` if no other process can write to it. An error is one line.
-    pub(crate) async fn open(&self, cache_bytes: usize, is_replica: bool) -> Result<Opened, String> {
+    pub async fn open(&self, cache_bytes: usize, is_replica: bool) -> Result<Opened, String> {
         if is_replica && matches!(self, Self::Table { create: true, .. }) {
             return Err("--create-table and REGISTRAR_REPLICA exclude each other".to_owned());
         }
@@ -47,7 +95,8 @@ impl DataPlace {
 
     /// As [`DataPlace::open`]. A folder also gets the counts and search hints that it lacks, which needs the keys of its contents.
     pub(crate) async fn open_to_serve(&self, settings: &ServerSettings, keys: Keyring) -> Result<Opened, String> {
-        let opened = self.open(settings.registry.item_cache_bytes, settings.http.replica).await?;
+        let cache_bytes = settings.http.values.get(&declared::REGISTRAR_CACHE_BYTES);
+        let opened = self.open(cache_bytes, settings.http.replica).await?;
         let store = opened.store.with_keys(keys);
         if matches!(self, Self::Folder(_))
             && !opened.is_read_only
@@ -60,7 +109,7 @@ impl DataPlace {
     }
 
     /// The same, whatever the layout of the data.
-    pub(crate) async fn connect(&self, cache_bytes: usize) -> Result<Opened, String> {
+    pub async fn connect(&self, cache_bytes: usize) -> Result<Opened, String> {
         let (table, is_read_only): (Arc<dyn Table>, bool) = match self {
             Self::Folder(folder) => {
                 let folder = Folder::open(folder).map_err(|error| error.to_string())?;
@@ -78,6 +127,15 @@ impl DataPlace {
         };
         Ok(Opened { store: Store::new(counted(traced(table)), Runtime::system()), is_read_only })
     }
+}
+
+/// As variables, the same settings may be meant for other programs, such as the functions, so there they are no error.
+fn refuse_flags_of_table(values: &Values) -> Result<(), String> {
+    let of_table: [&dyn Declared; 3] =
+        [&declared::REGISTRAR_ENDPOINT, &declared::REGISTRAR_REGION, &declared::REGISTRAR_CREATE_TABLE];
+    let typed = of_table.into_iter().filter(|&setting| values.origin(setting) == Some(&Origin::Flag));
+    let flags: Vec<_> = typed.filter_map(|setting| values.label(setting)).collect();
+    if flags.is_empty() { Ok(()) } else { Err(format!("{} needs --table", flags.join(", "))) }
 }
 
 fn cached(table: Arc<dyn Table>, bytes: usize) -> Arc<dyn Table> {

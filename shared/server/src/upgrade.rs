@@ -1,17 +1,17 @@
 //! `registrar upgrade`, and the same at the start of `serve` over a folder.
 
-use crate::arguments::DataPlace;
+use crate::place::DataPlace;
 use registrar_formats::search::hint_of;
 use registrar_store::{INTENT_LIFETIME, LAYOUT, Layout, Store, StoreError};
-use std::io::Write;
 
 /// After a stop, at most this many items are looked at again.
 const PART: usize = 1_000;
 /// Items between two lines of the log.
 const LOGGED: usize = 50_000;
 
-/// Upgrades the data, clears what dead registrations have left, and rebuilds search hints and counts. An error is one line.
-pub(crate) async fn command(place: &DataPlace) -> Result<(), String> {
+/// Upgrades the data, clears what dead registrations have left, and rebuilds search hints and counts. `report` gets a line after
+/// each of the two parts. An error is one line.
+pub async fn upgrade(place: &DataPlace, report: impl Fn(&str)) -> Result<(), String> {
     if matches!(place, DataPlace::Folder(folder) if !folder.is_dir()) {
         return Err(format!("{place} is no folder"));
     }
@@ -19,8 +19,7 @@ pub(crate) async fn command(place: &DataPlace) -> Result<(), String> {
     let failed = |error| format!("{place}: {error}");
     let when = if if_outdated(&store).await.map_err(failed)? { "now" } else { "already" };
     let cleared = store.clear_intents(INTENT_LIFETIME).await.map_err(failed)?;
-    // The upgrade is complete, also if stdout is closed.
-    let _ = writeln!(std::io::stdout(), "{place} has layout {LAYOUT} {when}; {cleared} abandoned intents cleared");
+    report(&format!("{place} has layout {LAYOUT} {when}; {cleared} abandoned intents cleared"));
     let hints = store.complete_hints(hint_of).await.map_err(failed)?;
     let counts = match store.recount().await {
         Ok(()) => "the counts are exact",
@@ -28,7 +27,7 @@ pub(crate) async fn command(place: &DataPlace) -> Result<(), String> {
         Err(StoreError::Exhausted(_)) if !needs_recount(&store).await.map_err(failed)? => "the counts needed no repair",
         Err(error) => return Err(failed(error)),
     };
-    let _ = writeln!(std::io::stdout(), "{hints} search hints written or removed; {counts}");
+    report(&format!("{hints} search hints written or removed; {counts}"));
     Ok(())
 }
 
@@ -45,8 +44,8 @@ pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), Sto
     Ok(())
 }
 
-/// A census that needs a recount is the only sign of another writer, which may have left out hints, too.
-pub(crate) async fn recount_folder(store: &Store) -> Result<(), StoreError> {
+/// Counts again. A census that needs a recount is the only sign of another writer, which may have left out hints, too.
+pub async fn recount_folder(store: &Store) -> Result<(), StoreError> {
     if needs_recount(store).await? {
         store.note_missing_hint().await?;
     }

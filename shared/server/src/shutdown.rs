@@ -7,7 +7,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 const FILE_TOO_LARGE: i32 = 25;
 
 /// Signals are noticed from the creation of this value on, so that a signal during the start is not lost.
-pub(crate) struct Signals {
+pub struct Signals {
     interrupt: Signal,
     terminate: Signal,
     /// A write beyond the limit on file sizes (`ulimit -f`) raises this signal, which by default ends the process. While it
@@ -16,7 +16,8 @@ pub(crate) struct Signals {
 }
 
 impl Signals {
-    pub(crate) fn new() -> io::Result<Self> {
+    /// Begins to watch for the signals.
+    pub fn new() -> io::Result<Self> {
         Ok(Self {
             interrupt: signal(SignalKind::interrupt())?,
             terminate: signal(SignalKind::terminate())?,
@@ -25,7 +26,7 @@ impl Signals {
     }
 
     /// Returns at the first signal.
-    pub(crate) async fn wait(&mut self) {
+    pub async fn wait(&mut self) {
         tokio::select! {
             _ = self.interrupt.recv() => {}
             _ = self.terminate.recv() => {}

@@ -1,17 +1,19 @@
 //! `registrar serve`: HTTP/1.1 on one port until a signal asks for the end.
 
-use crate::arguments::{DataPlace, ServeArguments};
 use crate::connection::Acceptor;
 use crate::long_work::{LongWork, ThreadScheduler};
+use crate::options::ServeOptions;
+use crate::place::DataPlace;
 use crate::shutdown::Signals;
 use crate::signing_key::GeneratedKey;
 use crate::telemetry::Background;
 use crate::tls::Tls;
-use crate::{access, audit};
+use crate::{access, audit, telemetry};
 use hyper_util::server::graceful::GracefulShutdown;
-use registrar_http::{PageOptions, ServedPages, parse_key_file, service};
+use registrar_http::{ServedPages, parse_key_file, service};
 use registrar_identity::read_key_file;
 use registrar_registry::Registry;
+use registrar_settings::{Values, declared};
 use registrar_store::Keyring;
 use std::io::Write;
 use std::path::Path;
@@ -26,10 +28,10 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
 /// Serves until a signal; the error is one line.
-pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
-    let ServeArguments { listen, place, key_file, audit_file, tls, telemetry, mut settings, ignored } = arguments;
-    if !ignored.is_empty() {
-        tracing::warn!("these settings mean nothing here and are ignored: {}", ignored.join(", "));
+pub async fn serve(options: ServeOptions) -> Result<(), String> {
+    let ServeOptions { listen, place, key_file, audit_file, tls, mut settings, warnings } = options;
+    for warning in warnings {
+        tracing::warn!("{warning}");
     }
     settings.http.telemetry.log_warning();
     if !settings.registry.key_providers.is_empty() {
@@ -43,7 +45,7 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
     let keys = key_file.map(|file| read_keys(&file)).transpose()?.unwrap_or_default();
     let listener = TcpListener::bind(&listen).await.map_err(|error| format!("cannot listen on {listen}: {error}"))?;
     let address = listener.local_addr().map_err(|error| format!("cannot listen on {listen}: {error}"))?;
-    let metrics = telemetry.listen().await?;
+    let metrics = telemetry::listen(&settings.http.values).await?;
     let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
     let opened = tokio::select! {
         opened = place.open_to_serve(&settings, keys) => opened?,
@@ -51,7 +53,7 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
         () = signals.wait() => return Ok(()),
     };
     settings.http.gate.mode = Some(access::mode(&settings.http.gate, &opened.store, address).await?);
-    settings.http.pages.served = pages(&settings.http.pages, &place, opened.is_read_only, tls.is_some());
+    settings.http.pages.served = pages(&settings.http.values, &place, opened.is_read_only, tls.is_some());
     let may_write = !opened.is_read_only && !settings.http.replica;
     if may_write {
         tokio::spawn(audit::keep_expiring(opened.store.clone()));
@@ -86,12 +88,19 @@ pub(crate) async fn serve(arguments: ServeArguments) -> Result<(), String> {
     Ok(())
 }
 
-fn pages(options: &PageOptions, place: &DataPlace, is_read_only: bool, has_tls: bool) -> Option<ServedPages> {
-    let signing_key = Arc::new(GeneratedKey::of(options.key_file.clone(), place, is_read_only));
-    (!options.are_off).then_some(ServedPages { pages: registrar_pages::PAGES, signing_key, are_alone: false, has_tls })
+fn pages(values: &Values, place: &DataPlace, is_read_only: bool, has_tls: bool) -> Option<ServedPages> {
+    let key_file = values.get(&declared::REGISTRAR_UI_KEY_FILE).map(Into::into);
+    let signing_key = Arc::new(GeneratedKey::of(key_file, place, is_read_only));
+    values.get(&declared::REGISTRAR_UI).then_some(ServedPages {
+        pages: registrar_pages::PAGES,
+        signing_key,
+        are_alone: false,
+        has_tls,
+    })
 }
 
-pub(crate) fn read_keys(file: &Path) -> Result<Keyring, String> {
+/// Reads the file with the keys for sensitive metadata.
+pub fn read_keys(file: &Path) -> Result<Keyring, String> {
     let text = String::from_utf8(read_key_file(file)?).map_err(|error| error.to_string());
     text.and_then(|text| parse_key_file(&text)).map_err(|error| format!("key file {}: {error}", file.display()))
 }

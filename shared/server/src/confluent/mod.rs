@@ -5,7 +5,7 @@
 mod properties;
 mod protection;
 
-use registrar_http::{ServerSettings, VARIABLES};
+use registrar_settings::{Origin, Values, declared};
 use std::collections::BTreeMap;
 
 const PREFIX: &str = "SCHEMA_REGISTRY_";
@@ -28,7 +28,8 @@ type Pending = BTreeMap<String, GivenValue>;
 /// Confluent's settings in the terms of `serve`.
 #[derive(Debug, Default)]
 pub(crate) struct ConfluentSettings {
-    variables: BTreeMap<&'static str, String>,
+    /// The settings that are followed.
+    pub(crate) values: Values,
     listeners: Option<GivenValue>,
     /// The names of the settings that mean nothing here.
     pub(crate) ignored: Vec<String>,
@@ -65,9 +66,11 @@ impl ConfluentSettings {
         }
         let mut refusals = Vec::new();
         for (property, GivenValue { origin, value }) in pending {
-            if let Some(name) = variable_of(&property) {
-                ServerSettings::default().set(name, &value).map_err(|error| format!("{origin}: {error}"))?;
-                settings.variables.insert(name, value);
+            if let Some(setting) = declared::all().find(|setting| setting.about().confluent == Some(&property)) {
+                settings
+                    .values
+                    .set(setting, &value, Origin::Confluent { name: origin })
+                    .map_err(|error| error.to_string())?;
             } else if let Some(advice) = protection::replacement(&property, &value) {
                 refusals.push(format!("\n  {origin}: {advice}"));
             } else {
@@ -78,11 +81,6 @@ impl ConfluentSettings {
             return Ok(settings);
         }
         Err(format!("serve cannot follow these settings of security; replace them:{}", refusals.concat()))
-    }
-
-    /// Returns the value of one of our variables: `own` unless it is empty, or else the value under Confluent's name.
-    pub(crate) fn variable(&self, name: &str, own: Option<String>) -> Option<String> {
-        own.filter(|value| !value.trim().is_empty()).or_else(|| self.variables.get(name).cloned())
     }
 
     /// Returns host and port: `own`, or else those of the listener. An HTTPS listener needs TLS in both cases.
@@ -117,12 +115,6 @@ fn add(pending: &mut Pending, name: &str, origin: &str, value: &str) {
     if !given.value.is_empty() {
         pending.insert(name.to_ascii_lowercase().replace('_', "."), given);
     }
-}
-
-/// Returns the variable whose help ends with the property in brackets.
-fn variable_of(property: &str) -> Option<&'static str> {
-    let end = format!("[{property}]");
-    VARIABLES.iter().find(|variable| variable.meaning.ends_with(&end)).map(|variable| variable.name)
 }
 
 fn address_of(listener: &str) -> Option<String> {

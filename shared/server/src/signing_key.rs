@@ -1,6 +1,6 @@
 //! The key that signs the sessions of the pages (`docs/guides/web-ui.md`, "The signing key").
 
-use crate::arguments::DataPlace;
+use crate::place::DataPlace;
 use futures_util::future::BoxFuture;
 use registrar_http::SigningKey;
 use registrar_identity::read_secret_file;

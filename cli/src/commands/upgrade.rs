@@ -1,0 +1,39 @@
+//! `registrar upgrade`.
+
+use crate::output::note;
+use crate::setting_flags;
+use clap::Args;
+use registrar_server::{Configuration, DataPlace, Environment, Flags};
+use registrar_settings::{About, declared};
+use std::io::Write;
+
+const SETTINGS: [&str; 6] = [
+    declared::REGISTRAR_CONFIG.name(),
+    declared::REGISTRAR_DATA.name(),
+    declared::REGISTRAR_TABLE.name(),
+    declared::REGISTRAR_ENDPOINT.name(),
+    declared::REGISTRAR_REGION.name(),
+    declared::RUST_LOG.name(),
+];
+
+#[derive(Debug, Args)]
+#[command(args = setting_flags::of(is_read), after_help = crate::help::offline(&["registrar upgrade --table schemas"]))]
+pub(crate) struct Upgrade {}
+
+fn is_read(about: &About) -> bool {
+    SETTINGS.contains(&about.name)
+}
+
+pub(crate) fn options(flags: &Flags, environment: &Environment) -> Result<(DataPlace, Configuration), String> {
+    let configuration = Configuration::gather(flags, environment, is_read)?;
+    Ok((DataPlace::read(&configuration.values)?, configuration))
+}
+
+pub(crate) async fn run(place: DataPlace, configuration: Configuration) -> Result<(), String> {
+    registrar_server::start_log(&configuration.values);
+    for warning in configuration.warnings {
+        note(&format!("warning: {warning}"));
+    }
+    // The upgrade goes on, also if stdout is closed.
+    registrar_server::upgrade(&place, |line| drop(writeln!(std::io::stdout(), "{line}"))).await
+}

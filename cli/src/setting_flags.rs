@@ -1,0 +1,60 @@
+//! The flags of `serve` and `upgrade`, and the help about variables. All of it comes from the declarations of the settings.
+
+use clap::{Arg, ArgAction, ArgMatches};
+use registrar_server::Flags;
+use registrar_settings::{About, Declared, declared};
+use std::sync::LazyLock;
+
+/// The settings that have a flag, each with its name. Clap needs names that live as long as the program.
+static WITH_FLAGS: LazyLock<Vec<(String, &'static dyn Declared)>> =
+    LazyLock::new(|| declared::all().filter_map(|setting| Some((setting.about().flag_name()?, setting))).collect());
+
+/// Returns a flag for each `wanted` setting that has one.
+pub(crate) fn of(wanted: fn(&About) -> bool) -> Vec<Arg> {
+    let settings = WITH_FLAGS.iter().filter(|(_, setting)| wanted(setting.about()));
+    settings.map(|(long, setting)| flag(long, *setting)).collect()
+}
+
+fn flag(long: &'static str, setting: &dyn Declared) -> Arg {
+    let about = setting.about();
+    let flag = Arg::new(about.name).long(long).help(format!("{} [env: {}]", description(setting), about.name));
+    match about.flag_value {
+        Some("") | None => flag.action(ArgAction::Set).num_args(0).default_missing_value("true"),
+        Some(value) => flag.value_name(value),
+    }
+}
+
+/// Returns the flags that are on the command line.
+pub(crate) fn typed(matches: &ArgMatches) -> Flags {
+    let on_line = |id: &clap::Id| {
+        Some((declared::by_name(id.as_str())?.about().name, matches.get_one::<String>(id.as_str())?.clone()))
+    };
+    matches.ids().filter_map(on_line).collect()
+}
+
+fn description(setting: &dyn Declared) -> String {
+    let about = setting.about();
+    let default = setting.default_text().filter(|_| about.flag_value != Some(""));
+    let default = default.map(|text| format!(" [default: {text}]"));
+    let confluent = about.confluent.map(|name| format!(" [Confluent: {name}]"));
+    [Some(about.meaning().replace('`', "")), default, confluent].into_iter().flatten().collect()
+}
+
+/// The part of the help of `serve` about the settings that have no flag.
+pub(crate) fn variables_help() -> String {
+    let mut lines = vec![
+        "Further settings come from the environment, or from the file of --config. Its keys are the names of the variables".to_owned(),
+        "in lower case, without REGISTRAR_ in front. Flags override variables, and variables override the file.".to_owned(),
+    ];
+    let is_listed = |about: &About| about.is_for_serve() && about.flag_value.is_none() && !about.is_hidden;
+    for group in declared::GROUPS {
+        let mut listed = group.settings.iter().filter(|setting| is_listed(setting.about())).peekable();
+        lines.extend(listed.peek().map(|_| format!("\n{}:", group.title)));
+        lines.extend(listed.map(|&setting| format!("  {}: {}", setting.about().name, description(setting))));
+    }
+    lines.push(
+        "\nConfluent's names work in --properties, and as in its image, such as SCHEMA_REGISTRY_MODE_MUTABILITY."
+            .to_owned(),
+    );
+    lines.join("\n")
+}

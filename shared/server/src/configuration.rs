@@ -1,0 +1,55 @@
+//! The sources of settings, from the strongest: flags, variables, the configuration file.
+
+use crate::config_file;
+use registrar_settings::{About, Declared, Origin, Values, declared, unknown_variables};
+use std::collections::BTreeMap;
+use std::ffi::{OsStr, OsString};
+
+/// The variables of a process.
+pub type Environment = BTreeMap<OsString, OsString>;
+
+/// The texts of the flags on a command line, by the name of their setting.
+pub type Flags = BTreeMap<&'static str, String>;
+
+/// An empty flag hides its variable, except for these. An empty `--access` must not open a registry.
+const NEVER_HIDDEN: [&str; 2] = [declared::REGISTRAR_ACCESS.name(), declared::REGISTRAR_BASE_PATH.name()];
+
+/// The settings of a command.
+#[derive(Debug)]
+pub struct Configuration {
+    /// The values of all sources.
+    pub values: Values,
+    /// A line for each variable and key that is ignored.
+    pub warnings: Vec<String>,
+}
+
+impl Configuration {
+    /// Reads the flags, the variables that are `wanted`, and the file that one of them names.
+    pub fn gather(flags: &Flags, environment: &Environment, wanted: impl Fn(&About) -> bool) -> Result<Self, String> {
+        let mut values = Values::default();
+        for setting in declared::all().filter(|setting| wanted(setting.about())) {
+            if let Some((text, origin)) = strongest(setting, flags, environment)? {
+                values.set(setting, text, origin).map_err(|error| error.to_string())?;
+            }
+        }
+        let mut warnings = unknown_variables(environment.clone());
+        if let Some(path) = values.get(&declared::REGISTRAR_CONFIG) {
+            values.fill_from(config_file::read(path.as_ref(), &mut warnings)?);
+        }
+        Ok(Self { values, warnings })
+    }
+}
+
+fn strongest<'a>(
+    setting: &dyn Declared,
+    flags: &'a Flags,
+    environment: &'a Environment,
+) -> Result<Option<(&'a str, Origin)>, String> {
+    let name = setting.about().name;
+    if let Some(text) = flags.get(name).filter(|text| !text.is_empty() || !NEVER_HIDDEN.contains(&name)) {
+        return Ok(Some((text.as_str(), Origin::Flag)));
+    }
+    let Some(value) = environment.get(OsStr::new(name)) else { return Ok(None) };
+    let text = value.to_str().ok_or_else(|| format!("the value of {name} is not UTF-8"))?;
+    Ok(Some((text.trim(), Origin::Variable)))
+}

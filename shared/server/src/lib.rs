@@ -1,0 +1,33 @@
+//! The registry as a process on any machine: all of `registrar serve` but its command line.
+//!
+//! [`Configuration`] gathers the settings from flags, variables and files, [`ServeOptions`] checks them, and [`serve`] listens until a
+//! signal comes. Commands that work on the data itself open it as a [`DataPlace`].
+
+mod access;
+mod audit;
+mod config_file;
+mod configuration;
+mod confluent;
+mod connection;
+mod dynamodb;
+mod long_work;
+mod options;
+mod place;
+mod probe;
+mod serve;
+mod shutdown;
+mod signing_key;
+mod stream;
+mod telemetry;
+mod tls;
+mod trace;
+mod upgrade;
+
+pub use configuration::{Configuration, Environment, Flags};
+pub use options::ServeOptions;
+pub use place::{DataPlace, Opened};
+pub use probe::probe;
+pub use serve::{read_keys, serve};
+pub use shutdown::Signals;
+pub use telemetry::start_log;
+pub use upgrade::{recount_folder, upgrade};

@@ -1,0 +1,88 @@
+//! The settings of `serve`, checked against each other.
+
+use crate::configuration::Configuration;
+use crate::confluent::ConfluentSettings;
+use crate::place::DataPlace;
+use crate::tls::TlsFiles;
+use registrar_http::ServerSettings;
+use registrar_settings::{Origin, Values, declared};
+use std::path::PathBuf;
+
+/// All that [`serve`](crate::serve) needs.
+#[derive(Debug)]
+pub struct ServeOptions {
+    /// Host and port.
+    pub listen: String,
+    /// The place of the data.
+    pub place: DataPlace,
+    /// The file with the keys for sensitive metadata.
+    pub key_file: Option<PathBuf>,
+    /// The absolute path of the file that gets a copy of the audit events.
+    pub(crate) audit_file: Option<PathBuf>,
+    /// `None` for plain HTTP.
+    pub(crate) tls: Option<TlsFiles>,
+    /// All other settings.
+    pub settings: ServerSettings,
+    /// Lines for the log about settings that are ignored.
+    pub(crate) warnings: Vec<String>,
+}
+
+impl ServeOptions {
+    /// Adds the settings under Confluent's names, which are the weakest, and checks all. An error also has the warnings, because a
+    /// mistyped name may be its cause.
+    pub fn read(Configuration { values, warnings }: Configuration) -> Result<Self, String> {
+        match Self::check(values) {
+            Ok(mut options) => {
+                options.warnings.extend(warnings);
+                Ok(options)
+            }
+            Err(error) => Err([vec![error], warnings].concat().join("\nwarning: ")),
+        }
+    }
+
+    fn check(mut values: Values) -> Result<Self, String> {
+        let confluent = ConfluentSettings::read(values.get(&declared::REGISTRAR_PROPERTIES).as_deref())?;
+        values.fill_from(confluent.values.clone());
+        let tls = tls_files(&values)?;
+        let rules = &declared::REGISTRAR_CERTIFICATE_RULES;
+        if tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()) && values.origin(rules).is_none() {
+            values.set(rules, "DEFAULT", Origin::Variable).map_err(|error| error.to_string())?;
+        }
+        let settings = ServerSettings::read(&values).map_err(|error| error.to_string())?;
+        crate::access::check_settings(&settings.http.gate)?;
+        let audit_file = values.get(&declared::REGISTRAR_AUDIT_FILE).map(std::path::absolute).transpose();
+        let listen = values.get(&declared::REGISTRAR_LISTEN);
+        let own_listen = values.origin(&declared::REGISTRAR_LISTEN).map(|_| listen.clone());
+        let ignored = Some(confluent.ignored.join(", ")).filter(|names| !names.is_empty());
+        Ok(Self {
+            listen: confluent.listen(own_listen, tls.is_some())?.unwrap_or(listen),
+            place: DataPlace::read(&values)?,
+            key_file: values.get(&declared::REGISTRAR_KEY_FILE).map(PathBuf::from),
+            audit_file: audit_file.map_err(|error| format!("--audit-file: {error}"))?,
+            tls,
+            settings,
+            warnings: Vec::from_iter(
+                ignored.map(|names| format!("these settings mean nothing here and are ignored: {names}")),
+            ),
+        })
+    }
+}
+
+/// `None` for plain HTTP.
+fn tls_files(values: &Values) -> Result<Option<TlsFiles>, &'static str> {
+    let files = [&declared::REGISTRAR_TLS_CERT, &declared::REGISTRAR_TLS_KEY, &declared::REGISTRAR_TLS_CLIENT_CA];
+    let client_auth = &declared::REGISTRAR_TLS_CLIENT_AUTH;
+    match (files.map(|file| values.get(file)), values.origin(client_auth)) {
+        ([None, None, None], None) => Ok(None),
+        ([None, ..] | [_, None, _], _) => Err("TLS needs both --tls-cert and --tls-key"),
+        // An error about a missing file would print the key as its name.
+        ([_, Some(key), _], _) if key.contains("PRIVATE KEY") => Err("--tls-key takes the name of a file, not the key"),
+        ([.., None], Some(_)) => Err("--tls-client-auth needs --tls-client-ca"),
+        ([Some(certificate), Some(key), client_ca], _) => Ok(Some(TlsFiles {
+            certificate: certificate.into(),
+            key: key.into(),
+            client_ca: client_ca.map(Into::into),
+            is_client_certificate_optional: values.get(client_auth) == "optional",
+        })),
+    }
+}

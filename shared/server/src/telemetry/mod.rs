@@ -1,0 +1,28 @@
+//! What `serve` tells its operators: the log, metrics and traces (`docs/operate/monitoring.md`).
+
+mod background;
+mod confluent;
+mod endpoint;
+mod prometheus;
+
+pub(crate) use background::Background;
+
+use endpoint::MetricsEndpoint;
+use registrar_settings::{Values, declared};
+
+/// Begins to record metrics, if they have an address. Call it before the table is opened.
+pub(crate) async fn listen(values: &Values) -> Result<Option<MetricsEndpoint>, String> {
+    let Some(address) = values.get(&declared::REGISTRAR_METRICS_LISTEN) else { return Ok(None) };
+    MetricsEndpoint::bind(&address).await.map(Some)
+}
+
+/// Starts the log. It goes to stderr, because stdout has the ready line.
+pub fn start_log(values: &Values) {
+    let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
+    let levels = values.get(&declared::RUST_LOG);
+    if values.get(&declared::REGISTRAR_LOG_FORMAT) == "json" {
+        registrar_http::start_log(lines.json().with_span_list(false), Some(&levels));
+    } else {
+        registrar_http::start_log(lines, Some(&levels));
+    }
+}

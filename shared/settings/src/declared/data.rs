@@ -1,0 +1,43 @@
+//! Where the data is (`docs/operate/serve.md`).
+
+use crate::kinds::{Boolean, Form, Number, Text, TextOr};
+use crate::setting::Readers::Serve;
+use crate::setting::settings;
+
+settings! {
+    title: "Data", readers: Servers;
+
+    /// The embedded database is in this folder, unless the data is in a table or in memory. `upgrade` and `backup` read it, too.
+    REGISTRAR_DATA: TextOr = Text::new(Form::Path, "a folder").or("registrar-data"), flag("DIR"), read_by(Serve);
+
+    /// The data stays in memory only, and is lost when the server stops.
+    REGISTRAR_IN_MEMORY: Boolean = Boolean { default: false }, switch(), read_by(Serve);
+
+    /// The data is in this DynamoDB table, which is reached with the usual AWS credentials.
+    REGISTRAR_TABLE: Text = Text::of("the name of a table"), flag("NAME");
+
+    /// DynamoDB is reached at this endpoint, in place of that of the region. It counts only with a table.
+    REGISTRAR_ENDPOINT: Text = Text::URL, flag("URL");
+
+    /// The table is in this region, in place of that of the AWS configuration. It counts only with a table.
+    REGISTRAR_REGION: Text = Text::of("an AWS region"), flag("REGION");
+
+    /// The server creates the table if it is missing. It counts only with a table.
+    REGISTRAR_CREATE_TABLE: Boolean = Boolean { default: false }, switch(), read_by(Serve);
+
+    /// The table is a replica of one in another region, so this server refuses every write.
+    REGISTRAR_REPLICA: Boolean = Boolean { default: false };
+
+    /// This file holds the keys that encrypt sensitive metadata. Each line has a name and 32 bytes in base64. The first key encrypts,
+    /// and all of them decrypt.
+    REGISTRAR_KEY_FILE: Text = Text::FILE, flag("FILE"), read_by(Serve);
+
+    /// The server wraps the DEKs of shared KEKs of the type `local-kms` with this secret. It is meant for development and tests.
+    REGISTRAR_LOCAL_KMS_SECRET: Text = Text::ANY, secret(), read_by(Serve);
+
+    /// The cache of the embedded database takes at most this many bytes. 0 turns it off.
+    REGISTRAR_CACHE_BYTES: Number<usize> = Number { default: 64_000_000, least: 0, most: None }, read_by(Serve);
+
+    /// The cache of schema texts, hashes and parsed schemas takes at most this many bytes. 0 turns it off.
+    REGISTRAR_SCHEMA_CACHE_BYTES: Number<usize> = Number { default: 64_000_000, least: 0, most: None };
+}

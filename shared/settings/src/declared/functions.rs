@@ -1,0 +1,40 @@
+//! The settings that only the Lambda functions have. The stack sets them from its parameters (`docs/operate/aws.md`).
+
+use crate::kinds::{Boolean, Choice, Text, TextOr};
+use crate::setting::settings;
+
+settings! {
+    title: "Lambda functions", readers: Functions;
+
+    /// The function accepts events only from these senders.
+    REGISTRAR_FRONTS: TextOr =
+        Text::list("a list of rest-api, function-url, load-balancer, key-use-log and audit-schedule").or("rest-api");
+
+    /// The load balancer verifies client certificates, so the function trusts the header `X-Amzn-Mtls-Clientcert-Leaf`.
+    REGISTRAR_LOAD_BALANCER_MTLS: Boolean = Boolean { default: false };
+
+    /// The function writes metrics for CloudWatch to its log. With `detailed` every label is a dimension, which costs more.
+    REGISTRAR_METRICS: Choice = Choice { default: "off", words: &["off", "basic", "detailed"] };
+
+    /// These data keys encrypt sensitive metadata, and AWS KMS decrypts them at the start. The first key encrypts, and all of them
+    /// decrypt.
+    REGISTRAR_KMS_DATA_KEYS: Text = Text::list("a list of NAME:CIPHERTEXT with commas or blanks between"), secret();
+
+    /// Shared KEKs may use these keys of AWS KMS, and no others.
+    REGISTRAR_KEK_KMS_KEY_ARNS: Text = Text::list("ARNs of keys with commas between");
+
+    /// This secret of Secrets Manager signs the sessions of the web UI.
+    REGISTRAR_UI_KEY_ARN: Text = Text::of("the ARN of a secret");
+
+    /// The front `audit-schedule` copies audit events to this log group of CloudWatch.
+    REGISTRAR_AUDIT_LOG_GROUP: Text = Text::of("the name of a log group");
+
+    /// AWS KMS is reached at this endpoint, in place of that of the region.
+    REGISTRAR_KMS_ENDPOINT: Text = Text::URL;
+
+    /// Secrets Manager is reached at this endpoint, in place of that of the region.
+    REGISTRAR_SECRETS_ENDPOINT: Text = Text::URL;
+
+    /// CloudWatch Logs is reached at this endpoint, in place of that of the region.
+    REGISTRAR_LOGS_ENDPOINT: Text = Text::URL;
+}

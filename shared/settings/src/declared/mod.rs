@@ -1,0 +1,58 @@
+//! The settings, in one file for each group. A static has the name of its environment variable.
+
+mod access;
+mod commands;
+mod data;
+mod functions;
+mod limits;
+mod listener;
+mod monitoring;
+mod pagination;
+mod registry;
+mod responses;
+mod web_ui;
+
+pub use access::*;
+pub use commands::*;
+pub use data::*;
+pub use functions::*;
+pub use limits::*;
+pub use listener::*;
+pub use monitoring::*;
+pub use pagination::*;
+pub use registry::*;
+pub use responses::*;
+pub use web_ui::*;
+
+use crate::setting::{Declared, Group};
+
+/// The groups, in the order of the help and of the reference page.
+pub static GROUPS: &[&Group] = &[
+    &listener::GROUP,
+    &data::GROUP,
+    &access::GROUP,
+    &registry::GROUP,
+    &responses::GROUP,
+    &web_ui::GROUP,
+    &limits::GROUP,
+    &pagination::GROUP,
+    &monitoring::GROUP,
+    &functions::GROUP,
+    &commands::GROUP,
+];
+
+/// Settings that answer the same question. A stronger source that sets one of them overrides all of them.
+pub(crate) static ALTERNATIVES: &[&[&str]] = &[
+    &[REGISTRAR_DATA.name(), REGISTRAR_IN_MEMORY.name(), REGISTRAR_TABLE.name()],
+    &[REGISTRAR_ISSUERS.name(), REGISTRAR_ISSUERS_FILE.name()],
+];
+
+/// Returns every setting.
+pub fn all() -> impl Iterator<Item = &'static dyn Declared> {
+    GROUPS.iter().flat_map(|group| group.settings).copied()
+}
+
+/// Returns the setting of a variable.
+pub fn by_name(name: &str) -> Option<&'static dyn Declared> {
+    all().find(|setting| setting.about().name == name)
+}

@@ -1,0 +1,80 @@
+//! What the registry accepts and how it decides (rest-api.md appendix C, and settings of our own).
+
+use crate::kinds::{Boolean, Choice, Commas, Form, Parsed};
+use crate::setting::settings;
+use registrar_model::{IdRange, Level, NamePattern};
+
+settings! {
+    title: "Schemas and subjects", readers: Servers;
+
+    /// A subject has this compatibility level if no configuration gives it one.
+    REGISTRAR_COMPATIBILITY_LEVEL: Parsed<Level> = Parsed {
+        default: || Level::Backward,
+        values: "NONE, BACKWARD, BACKWARD_TRANSITIVE, FORWARD, FORWARD_TRANSITIVE, FULL or FULL_TRANSITIVE",
+        form: Form::Text,
+        parse: Level::parse,
+        print: |level| level.name().to_owned(),
+    }, confluent("schema.compatibility.level");
+
+    /// With `verbose=true`, the messages about an incompatible JSON schema end with one that says what would be accepted.
+    REGISTRAR_COMPATIBILITY_ADVICE: Boolean = Boolean { default: false };
+
+    /// Oneofs of Protobuf are compared as in the newest source of Confluent's server, or with `8.1.1` as in its releases up to 8.3.1.
+    REGISTRAR_PROTOBUF_RULES: Choice = Choice { default: "newest", words: &["newest", "8.1.1"] };
+
+    /// Modes can be changed.
+    REGISTRAR_MODE_MUTABILITY: Boolean = Boolean { default: true }, confluent("mode.mutability");
+
+    /// This is the value of `validateFields` where no configuration sets it.
+    REGISTRAR_VALIDATE_FIELDS: Boolean = Boolean { default: false }, confluent("schema.validate.fields");
+
+    /// This is the value of `validateNewSchemas` where no configuration sets it.
+    REGISTRAR_VALIDATE_NEW_SCHEMAS: Boolean = Boolean { default: true }, confluent("schema.validate.new.schemas");
+
+    /// A registration under the empty subject or under `*` is refused.
+    REGISTRAR_REJECT_EMPTY_SUBJECT: Boolean = Boolean { default: false }, confluent("schema.reject.empty.subject");
+
+    /// A new version or draft is refused unless its subject and its context have 1 to 249 of the characters `a-zA-Z0-9._-`.
+    REGISTRAR_STRICT_SUBJECT_NAMES: Boolean = Boolean { default: false };
+
+    /// A schema is refused if its references reach one name at two versions.
+    REGISTRAR_STRICT_REFERENCE_VERSIONS: Boolean = Boolean { default: false },
+        confluent("schema.providers.reference.versions.strict");
+
+    /// Only a caller who may approve drafts can register a new version. Without authentication, every caller may.
+    REGISTRAR_REQUIRE_APPROVAL: Boolean = Boolean { default: false };
+
+    /// The author of a draft may approve it.
+    REGISTRAR_SELF_APPROVAL: Boolean = Boolean { default: false };
+
+    /// Rule sets are dropped from requests, as Confluent's open server does.
+    REGISTRAR_DROP_RULE_SETS: Boolean = Boolean { default: false };
+
+    /// The server offers associations of topics with subjects.
+    REGISTRAR_ASSOCIATIONS: Boolean = Boolean { default: true }, confluent("associations.enable");
+
+    /// The server writes a search hint with each new version, and answers `GET /search`.
+    REGISTRAR_SEARCH: Boolean = Boolean { default: true };
+
+    /// A subject that names no context is also looked for in these contexts. With `.` it is looked for nowhere else.
+    REGISTRAR_SEARCHED_CONTEXTS: Parsed<Vec<NamePattern>> = Parsed {
+        default: || vec![NamePattern::ALL],
+        values: "contexts such as .prod or .linked-*, with commas between",
+        form: Form::List(Commas::Never),
+        parse: |text| text.split(',').map(contexts).collect(),
+        print: |patterns| patterns.iter().map(ToString::to_string).collect::<Vec<_>>().join(","),
+    };
+
+    /// New schemas get their ids from this range, in each context. Writers in different regions need ranges that do not overlap.
+    REGISTRAR_ID_RANGE: Parsed<IdRange> = Parsed {
+        default: || IdRange::ALL,
+        values: "FIRST-LAST, ids from 1 to 2147483647",
+        form: Form::Text,
+        parse: IdRange::parse,
+        print: |range| range.to_string(),
+    };
+}
+
+fn contexts(text: &str) -> Option<NamePattern> {
+    NamePattern::parse(text.trim()).filter(|_| text.trim().starts_with(['.', '*']))
+}

@@ -1,0 +1,276 @@
+//! The types of settings. Each one holds the default, and reads a value from the text that a variable would have.
+
+use std::fmt::Display;
+use std::str::FromStr;
+
+/// The type and the default of a setting.
+pub trait Kind: Sync {
+    /// What the code gets.
+    type Value;
+
+    /// `None` if the text is not valid.
+    fn parse(&self, text: &str) -> Option<Self::Value>;
+    /// The value of a setting that is not set.
+    fn default_value(&self) -> Self::Value;
+    /// The default as a variable would give it.
+    fn default_text(&self) -> Option<String>;
+    /// The valid values, in words that can follow "is not".
+    fn valid_values(&self) -> String;
+    /// How a configuration file writes the values.
+    fn form(&self) -> Form;
+}
+
+/// How a configuration file writes a value. A string with the text of the variable is valid for every form.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Form {
+    /// `true` or `false`.
+    Boolean,
+    /// A number.
+    Number,
+    /// A string.
+    Text,
+    /// A string that names a file or a folder, relative to the configuration file.
+    Path,
+    /// An array of strings. The variable has commas between them.
+    List(Commas),
+    /// Tables and arrays. The variable has them as JSON.
+    Json,
+}
+
+/// How the variable of a list writes a comma inside an item.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Commas {
+    /// No item can have one.
+    Never,
+    /// The item stands in double quotes.
+    Quoted,
+    /// As it is, because the syntax of an item shows where it ends.
+    Plain,
+}
+
+/// `true` or `false`, in any letter case.
+#[derive(Debug)]
+pub struct Boolean {
+    pub(crate) default: bool,
+}
+
+impl Kind for Boolean {
+    type Value = bool;
+
+    fn parse(&self, text: &str) -> Option<bool> {
+        text.to_ascii_lowercase().parse().ok()
+    }
+
+    fn default_value(&self) -> bool {
+        self.default
+    }
+
+    fn default_text(&self) -> Option<String> {
+        Some(self.default.to_string())
+    }
+
+    fn valid_values(&self) -> String {
+        "true or false".to_owned()
+    }
+
+    fn form(&self) -> Form {
+        Form::Boolean
+    }
+}
+
+/// A whole number in a range.
+#[derive(Debug)]
+pub struct Number<T> {
+    /// The value of a setting that is not set.
+    pub default: T,
+    pub(crate) least: T,
+    pub(crate) most: Option<T>,
+}
+
+impl<T: Copy + Display + From<u8> + FromStr + PartialOrd + Sync> Kind for Number<T> {
+    type Value = T;
+
+    fn parse(&self, text: &str) -> Option<T> {
+        text.parse().ok().filter(|number| self.least <= *number && self.most.is_none_or(|most| *number <= most))
+    }
+
+    fn default_value(&self) -> T {
+        self.default
+    }
+
+    fn default_text(&self) -> Option<String> {
+        Some(self.default.to_string())
+    }
+
+    fn valid_values(&self) -> String {
+        match self.most {
+            Some(most) => format!("a whole number from {} to {most}", self.least),
+            None if self.least == T::from(1) => "a whole number above 0".to_owned(),
+            None => format!("a whole number, {} or more", self.least),
+        }
+    }
+
+    fn form(&self) -> Form {
+        Form::Number
+    }
+}
+
+/// One of a few words.
+#[derive(Debug)]
+pub struct Choice {
+    pub(crate) default: &'static str,
+    pub(crate) words: &'static [&'static str],
+}
+
+impl Kind for Choice {
+    type Value = &'static str;
+
+    fn parse(&self, text: &str) -> Option<&'static str> {
+        self.words.iter().copied().find(|word| *word == text)
+    }
+
+    fn default_value(&self) -> &'static str {
+        self.default
+    }
+
+    fn default_text(&self) -> Option<String> {
+        Some(self.default.to_owned())
+    }
+
+    fn valid_values(&self) -> String {
+        match self.words {
+            [first @ .., last] if !first.is_empty() => format!("{} or {last}", first.join(", ")),
+            words => words.concat(),
+        }
+    }
+
+    fn form(&self) -> Form {
+        Form::Text
+    }
+}
+
+/// A text without a default. If it has a syntax that a higher crate knows, that crate reads it with
+/// [`Values::parse`](crate::Values::parse).
+#[derive(Debug)]
+pub struct Text {
+    values: &'static str,
+    form: Form,
+    is_valid: fn(&str) -> bool,
+}
+
+impl Text {
+    pub(crate) const ANY: Self = Self::of("a text");
+    pub(crate) const FILE: Self = Self::new(Form::Path, "a file");
+    pub(crate) const URL: Self = Self::of("a URL");
+    pub(crate) const ADDRESS: Self = Self { is_valid: is_address, ..Self::of("HOST:PORT") };
+
+    pub(crate) const fn of(values: &'static str) -> Self {
+        Self::new(Form::Text, values)
+    }
+
+    pub(crate) const fn list(values: &'static str) -> Self {
+        Self::new(Form::List(Commas::Never), values)
+    }
+
+    pub(crate) const fn new(form: Form, values: &'static str) -> Self {
+        Self { values, form, is_valid: |_| true }
+    }
+
+    pub(crate) const fn or(self, default: &'static str) -> TextOr {
+        TextOr { text: self, default }
+    }
+}
+
+fn is_address(text: &str) -> bool {
+    text.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
+}
+
+impl Kind for Text {
+    type Value = Option<String>;
+
+    fn parse(&self, text: &str) -> Option<Self::Value> {
+        (self.is_valid)(text).then(|| Some(text.to_owned()))
+    }
+
+    fn default_value(&self) -> Option<String> {
+        None
+    }
+
+    fn default_text(&self) -> Option<String> {
+        None
+    }
+
+    fn valid_values(&self) -> String {
+        self.values.to_owned()
+    }
+
+    fn form(&self) -> Form {
+        self.form
+    }
+}
+
+/// A text with a default.
+#[derive(Debug)]
+pub struct TextOr {
+    text: Text,
+    /// The value of a setting that is not set.
+    pub default: &'static str,
+}
+
+impl Kind for TextOr {
+    type Value = String;
+
+    fn parse(&self, text: &str) -> Option<String> {
+        self.text.parse(text).flatten()
+    }
+
+    fn default_value(&self) -> String {
+        self.default.to_owned()
+    }
+
+    fn default_text(&self) -> Option<String> {
+        Some(self.default.to_owned())
+    }
+
+    fn valid_values(&self) -> String {
+        self.text.valid_values()
+    }
+
+    fn form(&self) -> Form {
+        self.text.form
+    }
+}
+
+/// A value with a syntax of its own.
+#[derive(Debug)]
+pub struct Parsed<T> {
+    pub(crate) default: fn() -> T,
+    pub(crate) values: &'static str,
+    pub(crate) form: Form,
+    pub(crate) parse: fn(&str) -> Option<T>,
+    pub(crate) print: fn(T) -> String,
+}
+
+impl<T> Kind for Parsed<T> {
+    type Value = T;
+
+    fn parse(&self, text: &str) -> Option<T> {
+        (self.parse)(text)
+    }
+
+    fn default_value(&self) -> T {
+        (self.default)()
+    }
+
+    fn default_text(&self) -> Option<String> {
+        Some((self.print)(self.default_value())).filter(|text| !text.is_empty())
+    }
+
+    fn valid_values(&self) -> String {
+        self.values.to_owned()
+    }
+
+    fn form(&self) -> Form {
+        self.form
+    }
+}

@@ -1,0 +1,17 @@
+//! Every setting of the program and the functions, [declared] once.
+//!
+//! The parser, the flags of `serve`, its help, the keys of its configuration file and `docs/reference/settings.md` all come from the
+//! declarations. To add a setting, declare it in the file of its group in `declared/`, and read it where it is needed with
+//! [`Values::get`]. The registry has the values in `Settings::values`, and the HTTP layer in `HttpOptions::values`. Then
+//! `REGISTRAR_WRITE_DOCS=1 cargo test -p registrar --bin registrar reference` writes the reference pages again.
+
+pub mod declared;
+mod kinds;
+mod setting;
+mod unknown;
+mod values;
+
+pub use kinds::{Boolean, Choice, Commas, Form, Kind, Number, Parsed, Text, TextOr};
+pub use setting::{About, Declared, Group, Readers, Setting};
+pub use unknown::{nearest, unknown_variables};
+pub use values::{Origin, SettingError, Values, Why};

@@ -1,0 +1,177 @@
+//! The declaration of a setting.
+
+use crate::kinds::{Form, Kind};
+
+/// The beginning of the names of our own variables.
+pub(crate) const PREFIX: &str = "REGISTRAR_";
+
+/// A setting whose values are of the kind `K`.
+#[derive(Debug)]
+pub struct Setting<K> {
+    /// Its names and meaning.
+    pub about: About,
+    /// Its type and default.
+    pub kind: K,
+}
+
+impl<K> Setting<K> {
+    /// The name of the environment variable.
+    pub const fn name(&self) -> &'static str {
+        self.about.name
+    }
+}
+
+/// The programs that read a setting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Readers {
+    /// `registrar serve` and the Lambda functions.
+    Servers,
+    /// Only `registrar serve`.
+    Serve,
+    /// Only the Lambda functions.
+    Functions,
+    /// The commands that call a registry.
+    Commands,
+    /// The compiler.
+    Build,
+}
+
+/// The part of a declaration that does not depend on its type.
+#[derive(Clone, Copy, Debug)]
+pub struct About {
+    /// The name of the environment variable.
+    pub name: &'static str,
+    meaning: &'static str,
+    /// The programs that read it.
+    pub readers: Readers,
+    /// The name of the same setting in Confluent's server.
+    pub confluent: Option<&'static str>,
+    /// If `serve` has a flag for it: the word for its value in the help, which is empty for a switch.
+    pub flag_value: Option<&'static str>,
+    /// Whether no message may show its value.
+    pub is_secret: bool,
+    /// Whether the help and the reference page leave it out.
+    pub is_hidden: bool,
+}
+
+impl About {
+    pub(crate) const fn new(name: &'static str, meaning: &'static str, readers: Readers) -> Self {
+        Self { name, meaning, readers, confluent: None, flag_value: None, is_secret: false, is_hidden: false }
+    }
+
+    pub(crate) const fn read_by(self, readers: Readers) -> Self {
+        Self { readers, ..self }
+    }
+
+    pub(crate) const fn confluent(self, name: &'static str) -> Self {
+        Self { confluent: Some(name), ..self }
+    }
+
+    pub(crate) const fn flag(self, value: &'static str) -> Self {
+        Self { flag_value: Some(value), ..self }
+    }
+
+    pub(crate) const fn switch(self) -> Self {
+        self.flag("")
+    }
+
+    pub(crate) const fn secret(self) -> Self {
+        Self { is_secret: true, ..self }
+    }
+
+    pub(crate) const fn hidden(self) -> Self {
+        Self { is_hidden: true, ..self }
+    }
+
+    /// What the setting does, in whole sentences of Markdown.
+    pub fn meaning(&self) -> &'static str {
+        self.meaning.trim()
+    }
+
+    /// The key in the configuration file.
+    pub fn key(&self) -> String {
+        self.name.strip_prefix(PREFIX).unwrap_or(self.name).to_ascii_lowercase()
+    }
+
+    /// The flag of `serve` without its dashes in front, if there is one.
+    pub fn flag_name(&self) -> Option<String> {
+        self.flag_value.map(|_| self.key().replace('_', "-"))
+    }
+
+    /// Whether `registrar serve` reads it.
+    pub fn is_for_serve(&self) -> bool {
+        matches!(self.readers, Readers::Servers | Readers::Serve)
+    }
+
+    /// Whether the Lambda functions read it.
+    pub fn is_for_functions(&self) -> bool {
+        matches!(self.readers, Readers::Servers | Readers::Functions)
+    }
+}
+
+/// A setting of any kind.
+pub trait Declared: Sync {
+    /// Its names and meaning.
+    fn about(&self) -> &About;
+    /// How a configuration file writes its values.
+    fn form(&self) -> Form;
+    /// The valid values, in words that can follow "is not".
+    fn valid_values(&self) -> String;
+    /// The default as a variable would give it.
+    fn default_text(&self) -> Option<String>;
+    /// Whether the text is of its type. The user of a [`Text`](crate::Text) may refuse more.
+    fn accepts(&self, text: &str) -> bool;
+}
+
+impl<K: Kind> Declared for Setting<K> {
+    fn about(&self) -> &About {
+        &self.about
+    }
+
+    fn form(&self) -> Form {
+        self.kind.form()
+    }
+
+    fn valid_values(&self) -> String {
+        self.kind.valid_values()
+    }
+
+    fn default_text(&self) -> Option<String> {
+        self.kind.default_text()
+    }
+
+    fn accepts(&self, text: &str) -> bool {
+        self.kind.parse(text).is_some()
+    }
+}
+
+/// The settings of one topic.
+pub struct Group {
+    /// The heading in the help and on the reference page.
+    pub title: &'static str,
+    /// The settings, in the order of their declarations.
+    pub settings: &'static [&'static dyn Declared],
+}
+
+/// Declares the settings of one group: a static for each, named as its variable, and `GROUP`, which lists them.
+///
+/// The doc comment is the meaning. Methods of [`About`] may follow the kind, with commas between.
+macro_rules! settings {
+    (
+        title: $title:literal, readers: $readers:ident;
+        $($(#[doc = $line:literal])+ $name:ident: $kind:ty = $value:expr $(, $method:ident($($argument:expr)?))*;)+
+    ) => {
+        $(
+            $(#[doc = $line])+
+            pub static $name: $crate::Setting<$kind> = $crate::Setting {
+                about: $crate::About::new(stringify!($name), concat!($($line),+), $crate::Readers::$readers)
+                    $(.$method($($argument)?))*,
+                kind: $value,
+            };
+        )+
+
+        pub(super) static GROUP: $crate::Group = $crate::Group { title: $title, settings: &[$(&$name),+] };
+    };
+}
+
+pub(crate) use settings;

@@ -1,0 +1,53 @@
+//! Warnings about names that no setting has. They never show a value, which may be a secret under a mistyped name.
+
+use crate::declared;
+use crate::setting::{About, PREFIX};
+use std::ffi::OsString;
+
+/// The source of an import has the variables of a client with this in front.
+const OF_SOURCE: &str = "SOURCE_";
+
+/// Returns a warning for each variable that begins like ours and is none of them.
+pub fn unknown_variables(environment: impl IntoIterator<Item = (OsString, OsString)>) -> Vec<String> {
+    let warning = |(name, value): (OsString, OsString)| {
+        let whole = name.to_string_lossy();
+        let (prefix, name) = whole.strip_prefix(OF_SOURCE).map_or(("", &*whole), |rest| (OF_SOURCE, rest));
+        let rest = name.strip_prefix(PREFIX)?;
+        if declared::by_name(name).is_some() || is_of_kubernetes(rest, &value.to_string_lossy()) {
+            return None;
+        }
+        let known = nearest(rest, |_| true)?.name;
+        Some(format!("{} is no setting and is ignored; the nearest one is {prefix}{known}", whole.escape_debug()))
+    };
+    let mut warnings: Vec<_> = environment.into_iter().filter_map(warning).collect();
+    warnings.sort();
+    warnings
+}
+
+/// Kubernetes gives every pod variables for each service of its namespace, and a service may be called `registrar` or `registrar-ui`.
+fn is_of_kubernetes(name: &str, value: &str) -> bool {
+    let words: Vec<_> = name.split('_').collect();
+    let is_port =
+        |three: &[&str]| matches!(three, ["PORT", port, "TCP" | "UDP" | "SCTP"] if port.parse::<u16>().is_ok());
+    name.starts_with("SERVICE_")
+        || words.windows(2).any(|two| matches!(two, ["SERVICE", "HOST" | "PORT"]))
+        || words.windows(3).any(is_port)
+        || (words.last() == Some(&"PORT") && value.contains("://"))
+}
+
+/// Returns the `wanted` setting whose key, or name in Confluent's server, is most like `name`.
+pub fn nearest(name: &str, wanted: impl Fn(&About) -> bool) -> Option<&'static About> {
+    let name = plain(name);
+    let likeness = |about: &About| {
+        let of = |known: &str| strsim::normalized_damerau_levenshtein(&name, &plain(known));
+        of(about.name).max(about.confluent.map_or(0.0, of))
+    };
+    let candidates = declared::all().map(crate::Declared::about).filter(|about| !about.is_hidden && wanted(about));
+    candidates.map(|about| (likeness(about), about)).max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, about)| about)
+}
+
+/// Removes what differs between a flag, a variable, a key and a property.
+fn plain(name: &str) -> String {
+    let name = name.to_ascii_uppercase().replace(['-', '.'], "_");
+    [PREFIX, "SCHEMA_REGISTRY_"].iter().find_map(|prefix| name.strip_prefix(prefix)).unwrap_or(&name).to_owned()
+}
