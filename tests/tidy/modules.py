@@ -76,9 +76,37 @@ class Crate:
 
 
 def circles(source):
-    """The circles of files, each as a list of names. Files without uses are removed until only circles are left."""
+    """The circles of files, each as a list of names."""
     crate = Crate(source)
     edges = {module: crate.uses(module) for module in crate.files}
+    return [[crate.files[module].relative_to(source).as_posix() for module in circle] for circle in circles_in(edges)]
+
+
+def folder_circles(source, split=()):
+    """The circles that span folders, each as a list of uses: "a/x.rs uses b/y.rs".
+
+    Each module at the top counts as one folder. So does each folder inside one that `split` names.
+    """
+    crate = Crate(source)
+
+    def folder(module):
+        return module[:2] if module[0] in split and source.joinpath(*module[:2], "mod.rs").exists() else module[:1]
+
+    def name(module):
+        return crate.files[module].relative_to(source).as_posix()
+
+    edges = {}
+    # The root of the crate only re-exports, and tests may use anything.
+    for module in sorted(module for module in crate.files if module and "tests" not in module):
+        for used in sorted(crate.uses(module) - {()}):
+            if folder(used) != folder(module):
+                edges.setdefault(folder(module), {}).setdefault(folder(used), "%s uses %s" % (name(module), name(used)))
+    found = circles_in({user: set(used) for user, used in edges.items()})
+    return [[edges[user][used] for user, used in zip(circle, circle[1:] + circle[:1])] for circle in found]
+
+
+def circles_in(edges):
+    """The circles of a graph. Nodes without uses are removed until only circles are left."""
     found = []
     while edges:
         ends = {module for module, used in edges.items() if not used & edges.keys()}
@@ -90,6 +118,6 @@ def circles(source):
             way.append(at)
             at = min(edges[at] & edges.keys())
         circle = way[way.index(at):]
-        found.append([crate.files[module].relative_to(source).as_posix() for module in circle])
+        found.append(circle)
         edges = {module: used for module, used in edges.items() if module not in circle}
     return found

@@ -81,6 +81,8 @@ NO_SERDE_JSON_FEATURES = {"arbitrary_precision"}
 
 # No file of these crates uses one that uses it.
 WITHOUT_CIRCLES = ["shared/formats/src", "shared/java-regex/src"]
+# In these crates no folder uses one that uses it. In the folders beside each, every folder counts by itself.
+WITHOUT_CIRCLES_OF_FOLDERS = {"shared/http/src": ["endpoints"]}
 
 PANICS = re.compile(r"\.unwrap\(\)|\.expect\(\s*[\"&f]|\b(panic|todo|unimplemented|unreachable|dbg)!\s*[(\[{]|\bunsafe\b")
 # Written in pieces, so that this file does not find itself.
@@ -182,6 +184,9 @@ def check_circles():
     for source in WITHOUT_CIRCLES:
         for circle in modules.circles(ROOT / source):
             problem(source, "a circle of files: %s" % " -> ".join(circle + circle[:1]))
+    for source, split in WITHOUT_CIRCLES_OF_FOLDERS.items():
+        for circle in modules.folder_circles(ROOT / source, split):
+            problem(source, "a circle of folders: %s" % "; ".join(circle))
 
 
 def check_closures(meta):
@@ -227,10 +232,10 @@ def check_dependencies_are_explained(meta):
 
 
 # The files with error texts, and strings in them that are not error texts.
-ERROR_TEXTS = ["shared/http/src/error.rs", "shared/http/src/error/drafts.rs", "shared/http/src/routes/timeout.rs", "shared/model/src/rules.rs"]
-ERROR_TEXTS.append("shared/http/src/error/states.rs")
-ERROR_TEXTS.append("shared/http/src/error/key_registry.rs")
-ERROR_TEXTS.append("shared/http/src/error/content_rules.rs")
+ERROR_TEXTS = ["shared/http/src/endpoints/errors.rs", "shared/http/src/endpoints/drafts/errors.rs", "shared/http/src/endpoints/common/timeout.rs", "shared/model/src/rules.rs"]
+ERROR_TEXTS.append("shared/http/src/endpoints/states/errors.rs")
+ERROR_TEXTS.append("shared/http/src/endpoints/key_registry/errors.rs")
+ERROR_TEXTS.append("shared/http/src/endpoints/content_rules/errors.rs")
 NO_ERROR_TEXTS = {"answering the request", "an alias of {} was not followed"}
 
 

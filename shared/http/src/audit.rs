@@ -1,13 +1,14 @@
 //! The author of a request's events, and the copy of all events to a second sink (`docs/security/audit.md`).
 
-use crate::dto::audit::show_event;
 use crate::gate::Caller;
-use crate::{Route, request_id};
+use crate::protocol::request_id;
 use http::HeaderMap;
 use registrar_access::AuthMethod;
+use registrar_api as api;
 use registrar_registry::Registry;
 use registrar_settings::{Values, declared};
 use registrar_store::{AuditEvent, Author, EventId, EventRange, Store};
+use std::borrow::Cow;
 
 /// Events of one delivery. Even the largest stay below the megabyte that CloudWatch Logs takes.
 const BATCH: usize = 100;
@@ -39,7 +40,7 @@ impl AuditOptions {
     pub(crate) fn authored(
         &self,
         registry: Registry,
-        route: &Route,
+        operation: &'static str,
         caller: Option<&Caller>,
         headers: &HeaderMap,
     ) -> Registry {
@@ -51,7 +52,7 @@ impl AuditOptions {
             principal: caller.map_or(method.into(), |caller| caller.rights.principal.name().to_owned().into()),
             method: method.into(),
             key_id: caller.and_then(|caller| caller.items.key.as_ref()).map(|key| key.id.to_string()),
-            operation: route.about.id.into(),
+            operation: operation.into(),
             request_id: request_id::text(headers),
             expires: registry.store().runtime().now_millis() / 1_000 + self.days * 86_400,
         };
@@ -94,4 +95,24 @@ impl AuditCopy {
 
 fn line(event: &AuditEvent) -> Result<(EventId, String), String> {
     Ok((event.id, serde_json::to_string(&show_event(event)).map_err(|error| error.to_string())?))
+}
+
+pub(crate) fn show_event(AuditEvent { id, author, effect }: &AuditEvent) -> api::AuditEvent<'_> {
+    api::AuditEvent {
+        event_id: id.to_string().into(),
+        time: id.micros / 1_000,
+        principal: Cow::Borrowed(&author.principal),
+        method: Cow::Borrowed(&author.method),
+        key_id: author.key_id.as_deref().map(Cow::Borrowed),
+        operation: Cow::Borrowed(&author.operation),
+        outcome: Cow::Borrowed(&effect.outcome),
+        subject: effect.subject.to_string().into(),
+        version: effect.version.map(|(version, _)| version.get()),
+        id: effect.version.map(|(_, id)| id.get()),
+        before: effect.before.map(|hash| hash.to_string().into()),
+        after: effect.after.map(|hash| hash.to_string().into()),
+        detail: effect.detail.as_deref().map(Cow::Borrowed),
+        unauthorized: effect.is_unauthorized,
+        request_id: Cow::Borrowed(&author.request_id),
+    }
 }

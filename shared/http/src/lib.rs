@@ -3,56 +3,41 @@
 //! [`service`] gives one [`tower::Service`] that `registrar serve`, the Lambda functions and the tests all run. It
 //! takes the path raw, matches its decoded segments against one [route table](ROUTES), turns the request into the
 //! types of `registrar-registry`, and the answer or the error back into JSON. Handlers cannot retry and know no keys.
+//!
+//! From the bottom up: `protocol`, `gate`, `service` (the way of a request, and the place of the web UI), `endpoints` (a folder
+//! for each feature), `openapi`. No folder uses one that uses it.
 
-mod answer_limit;
 pub mod audit;
-mod body;
-mod body_types;
-mod caching;
-mod call;
 mod codecs;
-mod context_prefix;
-mod cursor;
-mod dto;
-mod encoding;
+mod endpoints;
 mod environment;
-mod error;
 mod gate;
-mod in_flight;
 mod key_file;
 mod log;
-mod media_type;
 mod openapi;
-mod options;
-mod page;
-mod pages;
-mod path;
-mod posted;
-mod query;
-mod reply;
-mod request_id;
-mod response_headers;
-mod routes;
+mod protocol;
 mod service;
-mod state_headers;
 mod telemetry;
-mod web_pages;
 
-pub use answer_limit::AnswerLimit;
 pub use codecs::{CodecOptions, Codecs, Framing, WireMessage};
-pub use dto::schema_request::content_of;
+pub use endpoints::common::schema_request::content_of;
+pub use endpoints::server::routes::DOCUMENT;
+pub use endpoints::service;
+pub use endpoints::table::ROUTES;
 pub use environment::{ServerSettings, is_loopback};
-pub use gate::{AccessMode, DAY_MILLIS, Delay, GateOptions, KEY_USE, NamedPerson, Peer, ShownKey, Visitor};
+pub use gate::{AccessMode, DAY_MILLIS, GateOptions, KEY_USE, NamedPerson, Peer, ShownKey, Visitor};
 pub use key_file::parse_key_file;
 pub use log::start_log;
-pub use openapi::{DOCUMENT, document};
-pub use options::{Access, HttpOptions, Transport};
-pub use page::Limits;
-pub use pages::{Mount, PAGES_PATH, PageOptions, Pages, ServedPages, SigningKey, Standing, Visit};
-pub use path::strip_base;
+pub use openapi::document;
+pub use protocol::answer_limit::AnswerLimit;
+pub use protocol::cors::AllowedOrigins;
+pub use protocol::pagination::Limits;
+pub use protocol::path::strip_base;
+pub use protocol::reply::Delay;
+pub use protocol::response_headers::ResponseHeaders;
 pub use registrar_api::ErrorCode;
-pub use response_headers::ResponseHeaders;
-pub use routes::{ROUTES, Route};
-pub use service::{HttpService, Received, service};
+pub use service::options::{Access, HttpOptions, Transport};
+pub use service::route::Route;
+pub use service::web_ui::{Mount, PAGES_PATH, PageOptions, Pages, ServedPages, SigningKey, Standing, Visit};
+pub use service::{HttpService, Received};
 pub use telemetry::{Telemetry, Traces};
-pub use web_pages::AllowedOrigins;

@@ -1,9 +1,7 @@
 //! The log of a process.
 
 use crate::gate::KEY_USE;
-use http::request::Parts;
 use registrar_settings::declared::RUST_LOG;
-use registrar_store::KeyId;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 use tracing_subscriber::layer::{Layer, SubscriberExt};
 use tracing_subscriber::registry::Registry;
@@ -15,13 +13,4 @@ pub fn start_log(lines: impl Layer<Registry> + Send + Sync, levels: Option<&str>
     let filter: Targets = texts.find_map(|text| text.trim_matches(',').parse().ok()).unwrap_or_default();
     // These lines are data: the last use of keys is made from them.
     tracing_subscriber::registry().with(lines).with(filter.with_target(KEY_USE, LevelFilter::INFO)).init();
-}
-
-/// The path of a request for the log. It ends before anything but an id in the place of one: that may be a secret.
-pub(crate) fn path(parts: &Parts) -> &str {
-    let path = parts.uri.path();
-    match path.split_once("/x/keys/") {
-        Some((_, rest)) if KeyId::parse(rest.trim_end_matches("/rotate")).is_none() => &path[..path.len() - rest.len()],
-        _ => path,
-    }
 }

@@ -29,7 +29,7 @@ fn pages_url(value: &str) -> Option<String> {
     let (path, authority) = (url.path().trim_end_matches('/'), url.authority()?);
     let is_safe = url.scheme_str()? == "https" || (url.scheme_str()? == "http" && is_loopback(authority.host()));
     let is_plain = !value.contains(['?', '#', '\\']) && !path.contains("//") && path.ends_with(PAGES_PATH);
-    let origin = crate::web_pages::normalized(&format!("{}://{authority}", url.scheme_str()?))?;
+    let origin = crate::protocol::cors::normalized(&format!("{}://{authority}", url.scheme_str()?))?;
     (is_safe && is_plain).then(|| origin + path)
 }
 

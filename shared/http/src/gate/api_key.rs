@@ -1,10 +1,10 @@
 //! Keys: `rk_<id>_<secret>`. A secret has 256 random bits, so one round of SHA-256 protects it.
 
-use crate::error::Failure;
+use crate::protocol::failure::Failure;
+use crate::protocol::random::random;
 use registrar_model::Sha256Hash;
 use registrar_store::{KeyId, KeyItem, SecretHash};
 use ring::digest::{Context, SHA256};
-use ring::rand::{SecureRandom, SystemRandom};
 use subtle::ConstantTimeEq;
 
 pub(super) const PREFIX: &str = "rk_";
@@ -71,13 +71,4 @@ pub(super) fn valid_secret(
         }
         (_, Some(secret)) => Ok(secret),
     }
-}
-
-/// Bytes from the operating system. The randomness of the store can be predicted.
-pub(crate) fn random<const N: usize>() -> Result<[u8; N], Failure> {
-    let mut bytes = [0; N];
-    SystemRandom::new()
-        .fill(&mut bytes)
-        .map_err(|_| Failure::Internal("the system gives no random bytes".to_owned()))?;
-    Ok(bytes)
 }

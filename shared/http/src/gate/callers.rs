@@ -3,7 +3,8 @@
 use super::GateOptions;
 use super::credentials::Proof;
 use super::policy::CompiledPolicy;
-use crate::error::Failure;
+use crate::protocol::cursor::Sealing;
+use crate::protocol::failure::Failure;
 use registrar_access::{AuthMethod, Principal, Rights};
 use registrar_store::{AccessItems, ByteCache, Epoch, KeyId, KeyItem, ProtocolStep, Store};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -123,4 +124,8 @@ pub(crate) fn principal_of(key: &KeyItem) -> Result<Principal, String> {
     principal.grants = key.roles.iter().map(|role| role.parse()).collect::<Result<_, _>>()?;
     principal.attributes.clone_from(&key.attributes);
     Ok(principal)
+}
+
+pub(crate) fn sealing(caller: Option<&Caller>) -> Sealing<'_> {
+    Some((caller?.policy.seal.as_ref()?, caller?.rights.principal.name()))
 }

@@ -2,7 +2,8 @@
 
 use super::api_key::{ApiKey, PREFIX};
 use super::{AccessMode, GateOptions, ShownKey, Visitor};
-use crate::error::Failure::{self, Unauthenticated};
+use crate::protocol::failure::Failure;
+use crate::protocol::failure::Failure::Unauthenticated;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use http::HeaderMap;

@@ -5,9 +5,9 @@ use super::callers::Callers;
 use super::credentials::Proof;
 use super::limits::Rate;
 use super::{Caller, GateOptions, ShownKey};
-use crate::error::Failure;
-use crate::reply::Reply;
-use crate::{Access, HttpOptions, request_id};
+use crate::protocol::failure::Failure;
+use crate::protocol::reply::{Delay, Reply};
+use crate::protocol::{path, request_id};
 use http::request::Parts;
 use registrar_access::{AuthMethod, Principal};
 use registrar_registry::{Forbidden, Permissions, Registry, RegistryError};
@@ -23,11 +23,6 @@ pub const KEY_USE: &str = "registrar::key_use";
 const ACCESS: &str = "registrar::access";
 const SECOND: Duration = Duration::from_secs(1);
 
-/// An extension of a response: a server holds it back for this long. The service does not wait, since that would take the place
-/// of another request.
-#[derive(Clone, Copy, Debug)]
-pub struct Delay(pub Duration);
-
 /// The gate of a registry that is not open.
 pub(crate) struct Gate {
     options: GateOptions,
@@ -41,12 +36,12 @@ pub(crate) struct Gate {
 }
 
 impl Gate {
-    pub(crate) fn new(options: &HttpOptions) -> Self {
+    pub(crate) fn new(options: &GateOptions, may_write: bool) -> Self {
         Self {
-            options: options.gate.clone(),
-            may_write: options.access == Access::All && !options.replica,
+            options: options.clone(),
+            may_write,
             callers: Callers::new(),
-            requests: Rate::new(options.gate.requests_per_second, options.gate.requests_per_second),
+            requests: Rate::new(options.requests_per_second, options.requests_per_second),
             guesses: Rate::new(1, 10),
             denials: Rate::new(1, 20),
             next_notes: ByteCache::new(1 << 20),
@@ -211,7 +206,7 @@ impl Gate {
             principal = principal.name(),
             source = self.options.source(parts).map(display),
             method = %parts.method,
-            path = crate::log::path(parts),
+            path = path::for_log(parts),
             why,
             request_id = request_id::text(&parts.headers),
             left_out = (left_out > 0).then_some(left_out),

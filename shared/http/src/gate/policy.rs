@@ -1,8 +1,8 @@
 //! The grants and own policies of the table and of the settings, compiled once for each epoch.
 
 use super::GateOptions;
-use crate::cursor::Seal;
-use crate::error::Failure;
+use crate::protocol::cursor::Seal;
+use crate::protocol::failure::Failure;
 use registrar_access::{AuthMethod, Grant, Grants, OwnPolicies, Principal, Rights, Role};
 use registrar_cedar::{Policies, Unreadable};
 use registrar_store::{Epoch, PolicyItem};

@@ -1,7 +1,8 @@
 //! The person behind a session of the pages. The pages keep a [`Visitor`] in a signed cookie, and the gate judges it anew for each
 //! call.
 
-use crate::error::Failure::{self, Unauthenticated};
+use crate::protocol::failure::Failure;
+use crate::protocol::failure::Failure::Unauthenticated;
 use registrar_access::{AuthMethod, Principal};
 use registrar_identity::Issuers;
 use registrar_store::{KeyId, KeyItem};

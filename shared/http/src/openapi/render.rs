@@ -1,13 +1,14 @@
 //! The document, made of the route table.
 
+use super::path_parameters::{PATH_PARAMETERS, PathParameter};
 use super::prose;
 use super::schemas::{Schemas, schema};
-use crate::routes::parameters::CURSOR;
-use crate::routes::path_parameters::{PATH_PARAMETERS, PathParameter};
-use crate::routes::route::{Content, Parameter, Success};
-use crate::routes::{ROUTES, Route};
-use crate::{ErrorCode, media_type};
+use crate::endpoints::table::ROUTES;
+use crate::protocol::media_type;
+use crate::protocol::parameters::{CURSOR, Parameter};
+use crate::service::route::{Content, Route, Success};
 use http::Method;
+use registrar_api::ErrorCode;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,6 @@
 //! Shapes and types as JSON Schema.
 
-use crate::body_types::{Member, Presence, Shape, Type};
+use crate::protocol::shape::{Member, Presence, Shape, Type};
 use serde_json::{Map, Value, json};
 
 /// The named types that the document needs.

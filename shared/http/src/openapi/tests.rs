@@ -1,7 +1,7 @@
 //! The document against the route table and the checked-in file.
 
 use super::*;
-use crate::routes::ROUTES;
+use crate::endpoints::table::ROUTES;
 use registrar_api::describe;
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! The limit by the wall clock, which ends every request of a server with a response, whatever the request waits for.
 
 use super::{HttpService, Received};
-use crate::error::Failure;
+use crate::protocol::failure::Failure;
 use bytes::Bytes;
 use futures_util::future::{Either, select};
 use http::Response;

@@ -4,8 +4,8 @@ use super::Telemetry;
 use super::trace_context::SpanIds;
 use super::traces::Span;
 use crate::gate::Caller;
-use crate::request_id;
-use crate::routes::{Params, Route};
+use crate::protocol::path::Params;
+use crate::protocol::request_id;
 use bytes::Bytes;
 use http::{HeaderMap, Method, Response};
 use registrar_metrics::{Label, Metric, is_recording};
@@ -23,7 +23,8 @@ pub(crate) struct Watch<'a> {
     runtime: &'a Runtime,
     /// `None` if nothing is recorded.
     began: Option<SystemTime>,
-    route: OnceLock<&'static Route>,
+    /// Its operation and its pattern.
+    route: OnceLock<(&'static str, &'static str)>,
     is_page: AtomicBool,
     /// `None` unless the request is logged or traced, so that metrics allocate nothing.
     details: Option<Box<Details>>,
@@ -48,11 +49,11 @@ impl Telemetry {
 }
 
 impl Watch<'_> {
-    pub(crate) fn routed(&self, route: &'static Route, params: &Params) {
+    pub(crate) fn routed(&self, operation: &'static str, pattern: &'static str, params: &Params) {
         if self.began.is_none() {
             return;
         }
-        self.route.get_or_init(|| route);
+        self.route.get_or_init(|| (operation, pattern));
         if let Some(details) = &self.details
             && let Some((_, subject)) = params.iter().find(|(name, _)| *name == "subject")
         {
@@ -85,7 +86,7 @@ impl Watch<'_> {
 
     fn operation(&self) -> &'static str {
         let without_route = || if self.is_page.load(Ordering::Relaxed) { "page" } else { "none" };
-        self.route.get().map_or_else(without_route, |route| route.about.id)
+        self.route.get().map_or_else(without_route, |(operation, _)| operation)
     }
 
     fn report(&self, details: &Details, answer: &Response<Bytes>, began: SystemTime, took: Duration) {
@@ -106,7 +107,7 @@ impl Watch<'_> {
             );
         }
         let Some((traces, ids)) = self.telemetry.traces.as_ref().zip(details.span) else { return };
-        let pattern = self.route.get().map(|route| route.pattern);
+        let pattern = self.route.get().map(|(_, pattern)| *pattern);
         let attributes = [
             // Without a route it may be any word of any length.
             ("http.request.method", Some(if pattern.is_some() { method } else { "_OTHER" }.to_owned())),

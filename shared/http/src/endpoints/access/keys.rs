@@ -1,0 +1,152 @@
+//! The keys of principals: calls of our own (`docs/security/authorization.md`).
+
+use super::bodies::{KEY_REQUEST, KeyRequest, ROTATION, RotationRequest, show_key};
+use crate::gate::api_key::ApiKey;
+use crate::gate::{DAY_MILLIS, principal_of};
+use crate::protocol::failure::Failure;
+use crate::protocol::random::random;
+use crate::protocol::shape::Shape::{List, Named, Object};
+use crate::service::call::{Answer, Answered, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::NotFound;
+use registrar_registry::{RegistryError, Rotation};
+use registrar_store::{KeyId, KeyItem};
+use std::num::NonZeroU32;
+
+/// Every request reads its key, and up to here that is one read unit.
+const MAX_KEY_BYTES: usize = 3_800;
+
+pub(crate) static LIST: Route = Route::get(
+    "/x/keys",
+    &list,
+    About {
+        id: "listKeys",
+        rule: Rule::Registry(Action::ManageKeys),
+        group: "Access",
+        summary: "List keys",
+        activity: "listing keys",
+        success: Success::json("The keys, without secrets, by id.", List(&Named(api::Key::NAME))),
+    },
+)
+.unkept();
+
+async fn list(call: Call) -> Answer {
+    let keys = call.registry().store().access_keys().await?;
+    json(
+        &keys
+            .iter()
+            .map(|(key, day)| show_key(key, None, day.map(|day| day.saturating_mul(DAY_MILLIS))))
+            .collect::<Vec<_>>(),
+    )
+}
+
+pub(crate) static CREATE: Route = Route::post(
+    "/x/keys",
+    &create,
+    About {
+        id: "createKey",
+        rule: Rule::Registry(Action::ManageKeys),
+        group: "Access",
+        summary: "Create a key",
+        activity: "creating a key",
+        success: Success::json("The key. Its secret is never shown again.", Named(api::Key::NAME)),
+    },
+)
+.writes()
+.body(&KEY_REQUEST, r#"{"principal":"orders","roles":["developer=orders-*"]}"#)
+.unkept();
+
+async fn create(call: Call) -> Answer {
+    let KeyRequest { principal, roles, groups, attributes, description, expires_in_seconds } =
+        call.read_own("createKey.request")?;
+    if groups.iter().chain([&principal]).any(|name| name.starts_with("key:")) {
+        return Err(Failure::BadRequest(
+            "Invalid key: give principal and groups without 'key:', which is added".to_owned(),
+        ));
+    }
+    let (key, secret) = ApiKey::generate(KeyId(u64::from_be_bytes(random()?)))?;
+    let (created, expires) = (call.now(), after(&call, expires_in_seconds));
+    let item = KeyItem {
+        id: key.id,
+        revision: 1,
+        principal,
+        roles,
+        groups,
+        attributes,
+        description,
+        created,
+        expires,
+        secret,
+        previous: None,
+    };
+    if item.stored_size() > MAX_KEY_BYTES {
+        return Err(Failure::BadRequest(format!(
+            "A key may have {MAX_KEY_BYTES} bytes; give further roles by PUT /x/policy"
+        )));
+    }
+    principal_of(&item).map_err(|why| Failure::BadRequest(format!("Invalid key: {why}")))?;
+    call.registry().begin_policy(random()?).await?;
+    call.registry().create_key(&item).await?;
+    json(&show_key(&item, Some(key.reveal()), None))
+}
+
+pub(crate) static ROTATE: Route = Route::post(
+    "/x/keys/{keyId}/rotate",
+    &rotate,
+    About {
+        id: "rotateKey",
+        rule: Rule::Registry(Action::ManageKeys),
+        group: "Access",
+        summary: "Give a key a new secret",
+        activity: "rotating a key",
+        success: Success::json("The key. Its secret is never shown again.", Named(api::Key::NAME)),
+    },
+)
+.writes()
+.optional_body(Object(&ROTATION), r#"{"graceSeconds":3600}"#)
+.errors(&[NotFound])
+.unkept();
+
+async fn rotate(call: Call) -> Answer {
+    let request = match call.read_own("rotateKey.request") {
+        Err(Failure::MissingBody(_)) => RotationRequest::default(),
+        read => read?,
+    };
+    let (key, secret) = ApiKey::generate(key_id(call.param("keyId"))?)?;
+    let (grace, expires) =
+        (after(&call, NonZeroU32::new(request.grace_seconds)), after(&call, request.expires_in_seconds));
+    let item = call.registry().rotate_key(key.id, Rotation { secret, grace, expires }).await?;
+    json(&show_key(&item, Some(key.reveal()), None))
+}
+
+pub(crate) static REVOKE: Route = Route::delete(
+    "/x/keys/{keyId}",
+    &revoke,
+    About {
+        id: "revokeKey",
+        rule: Rule::Registry(Action::ManageKeys),
+        group: "Access",
+        summary: "Revoke a key",
+        activity: "revoking a key",
+        success: Success::nothing("The key is removed."),
+    },
+)
+.errors(&[NotFound])
+.unkept();
+
+async fn revoke(call: Call) -> Answer {
+    call.registry().revoke_key(key_id(call.param("keyId"))?).await?;
+    Ok(Answered::with(""))
+}
+
+/// The error does not repeat the text, which may be a whole key.
+pub(crate) fn key_id(text: &str) -> Result<KeyId, RegistryError> {
+    KeyId::parse(text).ok_or(RegistryError::KeyNotFound)
+}
+
+fn after(call: &Call, seconds: Option<NonZeroU32>) -> Option<u64> {
+    seconds.map(|seconds| call.now() + 1_000 * u64::from(seconds.get()))
+}

@@ -1,0 +1,141 @@
+//! Grants and own policies, and the explanation of a verdict: calls of our own (`docs/security/authorization.md`).
+
+use super::bodies::{PolicyRequest, actions};
+use super::keys::key_id;
+use super::parameters::{ACTION, GROUP, KEY_ID, PRINCIPAL, RESOURCE};
+use crate::gate::policy::grant_texts;
+use crate::gate::principal_of;
+use crate::protocol::failure::Failure;
+use crate::protocol::random::random;
+use crate::protocol::shape::Shape::Named;
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::{Action, AuthMethod, Grants, Principal, Resource};
+use registrar_api as api;
+use registrar_api::ErrorCode::{NotFound, PolicyChanged};
+use registrar_cedar::Policies;
+use registrar_model::Subject;
+use registrar_registry::RegistryError;
+use registrar_store::{Epoch, PolicyItem};
+
+/// The policy is one item, and its answer has to pass a load balancer.
+const MAX_POLICY_BYTES: usize = 300_000;
+
+pub(crate) static GET: Route = Route::get(
+    "/x/policy",
+    &get,
+    About {
+        id: "getPolicy",
+        rule: Rule::Registry(Action::ManagePolicy),
+        group: "Access",
+        summary: "Read grants and own policies",
+        activity: "reading the policy",
+        success: Success::json("The policy in the table, without that of the settings.", Named(api::Policy::NAME)),
+    },
+)
+.unkept();
+
+async fn get(call: Call) -> Answer {
+    let PolicyItem { epoch, grants, cedar } = call.registry().store().policy().await?;
+    json(&api::Policy { epoch: epoch.number, grants: grant_texts(&grants).map_err(Failure::Internal)?, cedar })
+}
+
+pub(crate) static PUT: Route = Route::put(
+    "/x/policy",
+    &put,
+    About {
+        id: "updatePolicy",
+        rule: Rule::Registry(Action::ManagePolicy),
+        group: "Access",
+        summary: "Replace grants and own policies",
+        activity: "changing the policy",
+        success: Success::json("The new policy.", Named(api::Policy::NAME)),
+    },
+)
+.named_body(api::Policy::NAME, r#"{"grants":{"group:jwt:corp:orders":["developer=orders-*"]}}"#)
+.errors(&[PolicyChanged])
+.unkept();
+
+async fn put(call: Call) -> Answer {
+    let invalid = |why| Failure::BadRequest(format!("Invalid policy: {why}"));
+    if call.body.len() > MAX_POLICY_BYTES {
+        return Err(invalid(format!("it has more than {MAX_POLICY_BYTES} bytes")));
+    }
+    let request: PolicyRequest = call.read_own("updatePolicy.request")?;
+    Grants::parse(&request.grants).map_err(invalid)?;
+    if !request.cedar.is_empty() {
+        Policies::parse(&[("table", &request.cedar)]).map_err(invalid)?;
+    }
+    let grants = serde_json::to_string(&request.grants).map_err(|error| Failure::Internal(error.to_string()))?;
+    let policy = PolicyItem { epoch: Epoch { number: 0, secret: random()? }, grants, cedar: request.cedar.clone() };
+    let epoch = call.registry().set_policy(&policy, request.epoch).await?;
+    json(&api::Policy { epoch, grants: request.grants, cedar: request.cedar })
+}
+
+pub(crate) static EXPLAIN: Route = Route::get(
+    "/x/explain",
+    &explain,
+    About {
+        id: "explain",
+        rule: Rule::EachFound(Action::ManagePolicy),
+        group: "Access",
+        summary: "Explain a verdict",
+        activity: "explaining a verdict",
+        success: Success::json("The verdict with its reasons.", Named(api::Explanation::NAME)),
+    },
+)
+.details("Every principal may ask about itself.")
+.query(&[&ACTION, &RESOURCE, &KEY_ID, &PRINCIPAL, &GROUP])
+.errors(&[NotFound])
+.unkept();
+
+async fn explain(call: Call) -> Answer {
+    let caller = call.caller.as_ref().ok_or(Failure::Open)?;
+    let other = other_principal(&call).await?.map(|other| caller.policy.rights(other, &call.options().gate));
+    let rights = other.as_ref().unwrap_or(&caller.rights);
+    let unknown = |_| Failure::BadRequest(format!("Query parameter 'action' is not one of {}", actions().join(", ")));
+    let action: Action = call.query.first(&ACTION).map_or(Ok(Action::ReadServer), str::parse).map_err(unknown)?;
+    let named = Subject::parse(&call.query.text(&RESOURCE));
+    // An action on a context or on the registry is judged there, also if a subject is named.
+    let kinds = [Resource::of_scope(&named), Resource::Context(named.context()), Resource::Registry];
+    let resource = kinds.into_iter().find(|resource| action.applies_to(*resource));
+    let resource =
+        resource.ok_or_else(|| Failure::BadRequest(format!("{} needs a subject as 'resource'", action.name())))?;
+    let mut reasons = rights.explain(action, resource);
+    if call.query.first(&KEY_ID).is_none() && other.is_some() && rights.principal.method() == AuthMethod::Key {
+        reasons.push("Roles, groups and attributes of a key count only if its id is named.".to_owned());
+    }
+    json(&api::Explanation {
+        principal: rights.principal.name().into(),
+        groups: rights.principal.groups().into(),
+        roles: rights.principal.grants.iter().map(ToString::to_string).collect(),
+        allowed: rights.allow(action, resource),
+        reasons,
+    })
+}
+
+/// The principal that an administrator asks about; `None` if the caller asks about itself.
+async fn other_principal(call: &Call) -> Result<Option<Principal>, Failure> {
+    if [&KEY_ID, &PRINCIPAL, &GROUP].iter().all(|parameter| call.query.first(parameter).is_none()) {
+        return Ok(None);
+    }
+    call.registry().demand(Action::ManagePolicy, Resource::Registry)?;
+    if let Some(id) = call.query.first(&KEY_ID) {
+        let key = call.registry().store().access_key(key_id(id)?).await?.ok_or(RegistryError::KeyNotFound)?;
+        return principal_of(&key).map(Some).map_err(Failure::Internal);
+    }
+    let named = named_principal(&call.query.text(&PRINCIPAL), call.query.all(&GROUP));
+    let invalid = "'principal' and each 'group' begin with the same source, such as jwt:";
+    named.map(Some).ok_or_else(|| Failure::BadRequest(invalid.to_owned()))
+}
+
+fn named_principal<'a>(name: &str, groups: impl Iterator<Item = &'a str>) -> Option<Principal> {
+    let method = AuthMethod::of(name)?;
+    if method == AuthMethod::Anonymous {
+        return Some(Principal::anonymous());
+    }
+    let prefix = format!("{}:", method.name());
+    let groups: Vec<&str> = groups.map(|group| group.strip_prefix(&prefix)).collect::<Option<_>>()?;
+    Some(Principal::new(method, name.strip_prefix(&prefix)?)?.in_groups(groups))
+}

@@ -1,0 +1,57 @@
+//! A batch of changes, whose requests commit one after the other and share the room of one answer.
+//!
+//! Each request has room for a short error. It commits only if its result fits into what the earlier results have left. Results
+//! count uncompressed, because only those lengths can be added.
+
+use crate::endpoints::common::answers::show_associated;
+use crate::endpoints::common::foreseen::keep_to;
+use crate::protocol::answer_limit::{AnswerRoom, cut, text_length};
+use crate::protocol::failure::Failure;
+use crate::service::call::json;
+use registrar_api as api;
+use registrar_registry::{Associated, AssociationRequest, Registry, RegistryError, check_batch_size};
+use std::mem::discriminant;
+
+/// The room of each request for the message of an error.
+const MESSAGE_BYTES: usize = 256;
+/// The JSON around a message or a result.
+const FRAME_BYTES: usize = 64;
+
+/// As [`Registry::change_associations_batch`]. A request whose result does not fit has an error instead.
+pub(crate) async fn change(
+    registry: &Registry,
+    room: Option<AnswerRoom>,
+    requests: &[AssociationRequest],
+    dry_run: bool,
+) -> Result<Vec<Result<Associated, RegistryError>>, Failure> {
+    let Some(room) = room else { return Ok(registry.change_associations_batch(requests, dry_run).await?) };
+    check_batch_size(requests.len())?;
+    let mut free =
+        room.bytes.checked_sub(requests.len() * (MESSAGE_BYTES + FRAME_BYTES)).ok_or_else(|| room.refusal())?;
+    let mut results = Vec::with_capacity(requests.len());
+    for request in requests {
+        let bytes = free + MESSAGE_BYTES;
+        // Each run of changes commits by itself, and shows only its own schemas.
+        let runs = request.ops.chunk_by(|a, b| discriminant(a) == discriminant(b)).count().max(1);
+        let guarded = keep_to(AnswerRoom { bytes: bytes / runs, compresses: false, ..room }, registry.clone(), None);
+        let result = guarded.change_in_batch(request, dry_run).await;
+        if let Ok(answer) = &result {
+            free = bytes.saturating_sub(text_length(&json(&show_associated(answer))?.body));
+        }
+        results.push(result);
+    }
+    Ok(results)
+}
+
+/// Cuts the messages of the errors if the answer is too long with them.
+pub(crate) fn shorten(
+    room: Option<AnswerRoom>,
+    mut batch: api::AssociationBatchResponse<'_>,
+) -> api::AssociationBatchResponse<'_> {
+    if room.is_some_and(|room| room.take(&batch).is_err()) {
+        for error in batch.results.iter_mut().filter_map(|result| result.error.as_mut()) {
+            cut(&mut error.message, MESSAGE_BYTES);
+        }
+    }
+    batch
+}

@@ -1,0 +1,368 @@
+//! Associations of topics with subjects (rest-api.md appendix A).
+
+use super::batch;
+use super::bodies::{BATCH_GET_REQUEST, BATCH_REQUEST, CREATE_OR_UPDATE_REQUEST, read_batch, read_gets, read_request};
+use super::parameters::{CASCADE_LIFECYCLE, DRY_RUN, INCLUDE_SCHEMAS, LIFECYCLE, RESOURCE_NAME, RESOURCE_NAMESPACE};
+use crate::endpoints::common::answers::{show_associated, show_association};
+use crate::endpoints::common::timeout::REGISTER;
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{ASSOCIATION_TYPE, CONTEXT, LIMIT, OFFSET, Parameter, RESOURCE_TYPE};
+use crate::protocol::refusal::Refusal;
+use crate::protocol::shape::Shape::{List, Named};
+use crate::service::call::{Answer, Answered, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorBody;
+use registrar_api::ErrorCode::{
+    AssociationExists, AssociationFrozen, AssociationNotFound, Denied, Disabled, Incompatible, Internal,
+    InvalidAssociation, InvalidRuleSet, InvalidSchema, InvalidSubject, LegacyIncompatible, NoActiveVersion, NotFound,
+    Referenced, SchemaTooLarge, SubjectAssociated, SubjectStronglyAssociated,
+};
+use registrar_model::{ANY_NAME, ContextName, Lifecycle};
+use registrar_registry::{
+    Associated, AssociationFilter, AssociationOp, AssociationRequest, RegistryError, ResourceAssociation,
+};
+
+const GROUP: &str = "Associations";
+const SORTED: &str = "Sorted by name, namespace, association type and subject.";
+const CREATE_EXAMPLE: &str = r#"{"resourceName":"orders","resourceNamespace":"lkc-1","resourceId":"5c4a1d2e","associations":[{"subject":"orders-shared","associationType":"value"}]}"#;
+
+pub(crate) static FIND: Route = Route::get(
+    "/associations",
+    &find,
+    About {
+        id: "findAssociations",
+        rule: Rule::EachFound(Action::ReadSubject),
+        group: GROUP,
+        summary: "List associations by name",
+        activity: "listing associations",
+        success: Success::json("The associations.", List(&Named(api::Association::NAME))),
+    },
+)
+.details("An absent name and `-` match every name. An addition to Confluent's calls.")
+.query(&[&RESOURCE_NAME, &RESOURCE_NAMESPACE, &RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
+.errors(&[NotFound]);
+
+async fn find(call: Call) -> Answer {
+    let named = |name: &'static Parameter| {
+        call.query.first(name).filter(|name| !name.is_empty()).unwrap_or(ANY_NAME).to_owned()
+    };
+    by_name(&call, &named(&RESOURCE_NAMESPACE), &named(&RESOURCE_NAME)).await
+}
+
+pub(crate) static OF_NAME: Route = Route::get(
+    "/associations/resources/{resourceNamespace}/{resourceName}",
+    &of_name,
+    About {
+        id: "getAssociationsByResourceName",
+        rule: Rule::EachFound(Action::ReadSubject),
+        group: GROUP,
+        summary: "List the associations of topics, by name",
+        activity: "listing associations",
+        success: Success::json("The associations.", List(&Named(api::Association::NAME))),
+    },
+)
+.details(SORTED)
+.query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
+.errors(&[NotFound]);
+
+async fn of_name(call: Call) -> Answer {
+    by_name(&call, call.param("resourceNamespace"), call.param("resourceName")).await
+}
+
+async fn by_name(call: &Call, namespace: &str, name: &str) -> Answer {
+    check_enabled(call)?;
+    let filter = filter(call)?;
+    page(call, call.registry().associations_by_name(namespace, name, &filter).await?)
+}
+
+pub(crate) static OF_RESOURCE: Route = Route::get(
+    "/associations/resources/{resourceId}",
+    &of_resource,
+    About {
+        id: "getAssociationsByResourceId",
+        rule: Rule::EachFound(Action::ReadSubject),
+        group: GROUP,
+        summary: "List the associations of a topic, by its id",
+        activity: "listing associations",
+        success: Success::json("The associations.", List(&Named(api::Association::NAME))),
+    },
+)
+.details(SORTED)
+.query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
+.errors(&[NotFound]);
+
+async fn of_resource(call: Call) -> Answer {
+    check_enabled(&call)?;
+    let filter = filter(&call)?;
+    page(&call, call.registry().associations_of_resource(call.param("resourceId"), &filter).await?)
+}
+
+pub(crate) static OF_SUBJECT: Route = Route::get(
+    "/associations/subjects/{subject}",
+    &of_subject,
+    About {
+        id: "getAssociationsBySubject",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "List the associations with a subject",
+        activity: "listing associations",
+        success: Success::json("The associations.", List(&Named(api::Association::NAME))),
+    },
+)
+.details(SORTED)
+.query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
+.errors(&[NotFound]);
+
+/// The name counts as it is written.
+async fn of_subject(call: Call) -> Answer {
+    check_enabled(&call)?;
+    let filter = filter(&call)?;
+    page(&call, call.registry().associations_of_subject(call.param("subject"), &filter).await?)
+}
+
+fn page(call: &Call, found: Vec<ResourceAssociation>) -> Answer {
+    let page = call.page(call.options().schema_limits)?.of(found);
+    json(&page.iter().map(show_association).collect::<Vec<_>>())
+}
+
+pub(crate) static CREATE: Route = Route::post(
+    "/associations",
+    &create,
+    About {
+        id: "createAssociation",
+        rule: Rule::EachFound(Action::ChangeAssociations),
+        group: GROUP,
+        summary: "Associate a topic with subjects",
+        activity: "creating associations",
+        success: Success::json(
+            "The new associations, without those that existed already.",
+            Named(api::AssociationResponse::NAME),
+        ),
+    },
+)
+.details(
+    "All associations are created, or the request fails. An association with a schema is STRONG: its subject belongs to \
+     the topic, has no other schema and is named after the topic. The others are WEAK: their subjects must have a version.",
+)
+.writes()
+.timeout(REGISTER)
+.query(&[&CONTEXT, &DRY_RUN])
+.body(&CREATE_OR_UPDATE_REQUEST, CREATE_EXAMPLE)
+.errors(CHANGE_ERRORS);
+
+async fn create(call: Call) -> Answer {
+    check_enabled(&call)?;
+    let mut request = call.read("createAssociation.request", |value| read_request(value, AssociationOp::Create))?;
+    put_in_context(&call, std::slice::from_mut(&mut request)).await?;
+    json(&show_associated(&call.registry().change_associations(&request, call.query.flag(&DRY_RUN)).await?))
+}
+
+pub(crate) static UPSERT: Route = Route::put(
+    "/associations/resources/{resourceId}",
+    &upsert,
+    About {
+        id: "createOrUpdateAssociation",
+        rule: Rule::EachFound(Action::ChangeAssociations),
+        group: GROUP,
+        summary: "Associate a topic with subjects, or give it other schemas",
+        activity: "changing associations",
+        success: Success::json(
+            "The associations that are new or got another schema.",
+            Named(api::AssociationResponse::NAME),
+        ),
+    },
+)
+.details(
+    "All changes are made, or the request fails. New associations are WEAK. An existing association stays as it is; a \
+     schema is registered under the subject of a STRONG one.",
+)
+.timeout(REGISTER)
+.query(&[&CONTEXT, &DRY_RUN])
+.body(&CREATE_OR_UPDATE_REQUEST, CREATE_EXAMPLE)
+.errors(CHANGE_ERRORS);
+
+async fn upsert(call: Call) -> Answer {
+    check_enabled(&call)?;
+    let mut request =
+        call.read("createOrUpdateAssociation.request", |value| read_request(value, AssociationOp::Upsert))?;
+    put_in_context(&call, std::slice::from_mut(&mut request)).await?;
+    let id = call.param("resourceId");
+    if request.resource_id.get_or_insert_with(|| id.to_owned()) != id {
+        let detail = "Resource ID in the path parameter does not match the resource ID in the request body";
+        return Err(RegistryError::InvalidAssociation { property: "resourceId", detail: detail.to_owned() }.into());
+    }
+    json(&show_associated(&call.registry().change_associations(&request, call.query.flag(&DRY_RUN)).await?))
+}
+
+const CHANGE_ERRORS: &[registrar_api::ErrorCode] = &[
+    registrar_api::ErrorCode::ContentRuleBroken,
+    LegacyIncompatible,
+    Incompatible,
+    AssociationExists,
+    SubjectAssociated,
+    SubjectStronglyAssociated,
+    NoActiveVersion,
+    AssociationFrozen,
+    InvalidSchema,
+    Denied,
+    Disabled,
+    Referenced,
+    InvalidSubject,
+    SchemaTooLarge,
+    InvalidRuleSet,
+    InvalidAssociation,
+    NotFound,
+];
+
+pub(crate) static DELETE: Route = Route::delete(
+    "/associations/resources/{resourceId}",
+    &delete,
+    About {
+        id: "deleteAssociations",
+        rule: Rule::EachFound(Action::ChangeAssociations),
+        group: GROUP,
+        summary: "Delete associations of a topic",
+        activity: "deleting associations",
+        success: Success::nothing("The associations are deleted."),
+    },
+)
+.details("A STRONG association is deleted only together with its subject and all versions of the subject.")
+.timeout(REGISTER)
+.query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &CASCADE_LIFECYCLE, &DRY_RUN])
+.errors(&[AssociationNotFound, AssociationFrozen, Denied, Referenced, NotFound]);
+
+async fn delete(call: Call) -> Answer {
+    check_enabled(&call)?;
+    let types: Vec<String> = call.query.all(&ASSOCIATION_TYPE).map(str::to_owned).collect();
+    let (cascade, dry_run) = (call.query.flag(&CASCADE_LIFECYCLE), call.query.flag(&DRY_RUN));
+    let (id, resource_type) = (call.param("resourceId"), call.query.first(&RESOURCE_TYPE));
+    call.registry().delete_associations(id, &types, resource_type, cascade, dry_run).await?;
+    Ok(Answered::with(""))
+}
+
+pub(crate) static BATCH_GET: Route = Route::post(
+    "/associations:batchGet",
+    &batch_get,
+    About {
+        id: "batchGetAssociations",
+        rule: Rule::EachFound(Action::ReadSubject),
+        group: GROUP,
+        summary: "List the associations of several topics",
+        activity: "listing associations",
+        success: Success::of_each(
+            "The answer or the error of each request, in their order.",
+            Named(api::AssociationBatchResponse::NAME),
+        ),
+    },
+)
+.query(&[&INCLUDE_SCHEMAS])
+.body(&BATCH_GET_REQUEST, r#"{"requests":[{"resourceId":"5c4a1d2e"}]}"#)
+.errors(&[InvalidAssociation, NotFound]);
+
+async fn batch_get(call: Call) -> Answer {
+    check_enabled(&call)?;
+    let gets = call.read("batchGetAssociations.request", read_gets)?;
+    let found = call.registry().get_associations_batch(&gets, call.query.flag(&INCLUDE_SCHEMAS)).await?;
+    results(&call, "getting associations", found)
+}
+
+pub(crate) static BATCH_MUTATE: Route = Route::post(
+    "/associations:batchMutate",
+    &batch_mutate,
+    About {
+        id: "mutateAssociations",
+        rule: Rule::EachFound(Action::ChangeAssociations),
+        group: GROUP,
+        summary: "Change the associations of several topics",
+        activity: "changing associations",
+        success: Success::of_each("The answer or the error of each request, in their order.", Named(api::AssociationBatchResponse::NAME)),
+    },
+)
+.details(
+    "The requests run one after the other. So do the changes of a request, but adjacent ones of one kind are made together. If \
+     one is refused, the earlier ones stay. The answer has all associations that the topic has afterwards.",
+)
+.writes()
+.timeout(REGISTER)
+.query(&[&CONTEXT, &DRY_RUN])
+.body(
+    &BATCH_REQUEST,
+    r#"{"requests":[{"resourceName":"orders","resourceNamespace":"lkc-1","resourceId":"5c4a1d2e","associations":[{"opType":"CREATE","subject":"orders-shared"}]}]}"#,
+)
+.errors(&[InvalidAssociation, NotFound]);
+
+async fn batch_mutate(call: Call) -> Answer {
+    check_enabled(&call)?;
+    let mut requests = call.read("mutateAssociations.request", read_batch)?;
+    put_in_context(&call, &mut requests).await?;
+    let done = Box::pin(batch::change(call.registry(), call.room, &requests, call.query.flag(&DRY_RUN))).await?;
+    results(&call, "creating association", done)
+}
+
+/// Each request of a batch has an answer or an error of its own. `doing` is for errors without a code of their own there.
+fn results(call: &Call, doing: &str, done: Vec<Result<Associated, RegistryError>>) -> Answer {
+    let (mut answers, mut errors) = (Vec::new(), Vec::new());
+    for (place, result) in done.into_iter().enumerate() {
+        match result {
+            Ok(answer) => answers.push((place, answer)),
+            Err(error) => {
+                let refusal = call.refusal(error.into());
+                if let Some(detail) = &refusal.detail {
+                    tracing::error!(place, answer = refusal.message, detail, "failed in a batch");
+                }
+                errors.push((place, in_batch(refusal, doing)));
+            }
+        }
+    }
+    let answers = answers
+        .iter()
+        .map(|(place, answer)| (*place, api::AssociationResult { error: None, result: Some(show_associated(answer)) }));
+    let errors =
+        errors.into_iter().map(|(place, error)| (place, api::AssociationResult { error: Some(error), result: None }));
+    let mut results: Vec<_> = answers.chain(errors).collect();
+    results.sort_by_key(|(place, _)| *place);
+    json(&batch::shorten(
+        call.room,
+        api::AssociationBatchResponse { results: results.into_iter().map(|(_, result)| result).collect() },
+    ))
+}
+
+/// In a batch a subject that is read-only is an error of the server, as it is in Confluent's.
+fn in_batch(refusal: Refusal, doing: &str) -> ErrorBody {
+    let general = matches!(refusal.code, Denied | Internal) && refusal.detail.is_none();
+    let (_, ErrorBody { error_code, message }) = refusal.into_parts();
+    if !general {
+        return ErrorBody { error_code, message };
+    }
+    ErrorBody { error_code: Internal.number(), message: format!("Error while {doing}: {message}") }
+}
+
+/// Applies `context` to the subjects that name none. Its form `:.x:`, which the prefix of a path gives, holds for all of them.
+async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Result<(), Failure> {
+    let name = call.query.text(&CONTEXT);
+    match ContextName::parse_lenient(&name).filter(|context| !context.is_default() && !name.starts_with(":.")) {
+        Some(context) => Ok(Box::pin(call.registry().prefer_context(requests, &context)).await?),
+        None => {
+            let infos = requests.iter_mut().flat_map(AssociationRequest::infos_mut);
+            call.qualify(infos.filter_map(|info| info.subject.as_mut()))
+        }
+    }
+}
+
+/// With associations switched off their paths are unknown.
+fn check_enabled(call: &Call) -> Result<(), Failure> {
+    if call.registry().settings().associations { Ok(()) } else { Err(Failure::NotFound) }
+}
+
+fn filter(call: &Call) -> Result<AssociationFilter, Failure> {
+    let lifecycle = call.query.first(&LIFECYCLE).filter(|name| !name.is_empty());
+    let lifecycle = lifecycle.map(|name| Lifecycle::parse(name).ok_or(Failure::NotFound)).transpose()?;
+    Ok(AssociationFilter {
+        resource_type: call.query.first(&RESOURCE_TYPE).map(str::to_owned),
+        association_types: call.query.all(&ASSOCIATION_TYPE).map(str::to_owned).collect(),
+        lifecycle,
+    })
+}

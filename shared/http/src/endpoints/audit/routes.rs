@@ -1,0 +1,46 @@
+//! The list of audit events: a call of our own (`docs/security/audit.md`).
+
+use super::parameters::{EVENT_SUBJECT, FROM, NEWEST_FIRST};
+use crate::Limits;
+use crate::audit::show_event;
+use crate::gate::sealing;
+use crate::protocol::cursor;
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{CURSOR, LIMIT};
+use crate::protocol::shape::Shape::{List, Named};
+use crate::service::call::{Answer, Answered, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_model::Subject;
+use registrar_store::{EventId, EventRange};
+
+pub(crate) static LIST: Route = Route::get(
+    "/x/audit",
+    &list,
+    About {
+        id: "listAuditEvents",
+        rule: Rule::EachFound(Action::ReadAudit),
+        group: "Access",
+        summary: "List audit events",
+        activity: "listing audit events",
+        success: Success::json("The events that the caller may read, by time.", List(&Named(api::AuditEvent::NAME))),
+    },
+)
+.details("A page has 100 events by default. It looks at no more than 1,000, so a short page may have a next one.")
+.query(&[&EVENT_SUBJECT, &FROM, &NEWEST_FIRST, &LIMIT, &CURSOR])
+.unkept();
+
+async fn list(call: Call) -> Answer {
+    let backward = call.query.flag(&NEWEST_FIRST);
+    let from = call.query.first(&FROM).map(str::parse::<u64>).transpose();
+    let from =
+        from.map_err(|_| Failure::BadRequest("Query parameter 'from' is not milliseconds since 1970".to_owned()))?;
+    let from = from.map(|millis| EventId::before(millis.saturating_add(backward.into())));
+    let after = cursor::read(&call.query, sealing(call.caller.as_ref()), EventId::parse)?.or(from);
+    let range = EventRange { subject: call.query.first(&EVENT_SUBJECT).map(Subject::parse), after, backward };
+    let (events, next) =
+        call.registry().audit_events(range, call.page(Limits { default: 100, max: 1_000 })?.limit).await?;
+    Ok(Answered { next: next.map(|id| id.to_string()), ..json(&events.iter().map(show_event).collect::<Vec<_>>())? })
+}

@@ -1,0 +1,63 @@
+//! The answer of a write as it is foreseen before the commit, for a transport that limits answers.
+
+use super::answers::{show_associated, show_registered};
+use crate::protocol::answer_limit::AnswerRoom;
+use registrar_api as api;
+use registrar_model::{Config, ConfigUpdate, Update, Version};
+use registrar_registry::{AnswerCheck, ForeseenAnswer, Registry, RegistryError};
+use std::sync::Arc;
+
+/// Returns a registry whose writes keep to a room. `sent` is of an update of a configuration.
+pub(crate) fn keep_to(room: AnswerRoom, registry: Registry, sent: Option<SentTexts>) -> Registry {
+    registry.with_answer_check(Arc::new(RoomCheck { room, sent }))
+}
+
+/// Writes a foreseen answer as its handler would.
+#[derive(Debug)]
+struct RoomCheck {
+    room: AnswerRoom,
+    sent: Option<SentTexts>,
+}
+
+impl AnswerCheck for RoomCheck {
+    fn check(&self, answer: ForeseenAnswer) -> Result<(), RegistryError> {
+        let room = self.room;
+        match answer {
+            ForeseenAnswer::Registered(registered) => room.take(&show_registered(&*registered)),
+            ForeseenAnswer::Versions(all) => room.take(&all.into_iter().map(Version::get).collect::<Vec<_>>()),
+            ForeseenAnswer::Associated(associated) => room.take(&show_associated(&associated)),
+            ForeseenAnswer::Config(config) => match self.sent.clone() {
+                Some(sent) => room.take(&api::ConfigUpdateRequest::from(&sent.repeated_in(*config))),
+                None => room.take(&api::Config::from(&*config)),
+            },
+        }
+    }
+}
+
+/// The texts of an update. The answer repeats them, also the blank ones, which are stored as none.
+#[derive(Clone, Debug)]
+pub(crate) struct SentTexts {
+    alias: Update<String>,
+    alias_for_deks: Update<String>,
+    compatibility_group: Update<String>,
+}
+
+impl SentTexts {
+    pub(crate) fn of(update: &ConfigUpdate) -> Self {
+        Self {
+            alias: update.alias.clone(),
+            alias_for_deks: update.alias_for_deks.clone(),
+            compatibility_group: update.compatibility_group.clone(),
+        }
+    }
+
+    /// `config` is the configuration after the update.
+    pub(crate) fn repeated_in(self, config: Config) -> Config {
+        Config {
+            alias: self.alias.apply(config.alias),
+            alias_for_deks: self.alias_for_deks.apply(config.alias_for_deks),
+            compatibility_group: self.compatibility_group.apply(config.compatibility_group),
+            ..config
+        }
+    }
+}

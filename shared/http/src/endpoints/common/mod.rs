@@ -1,0 +1,10 @@
+//! What several features share: the schema in a request, and schemas in answers and errors.
+
+pub(crate) mod answers;
+pub(crate) mod foreseen;
+pub(crate) mod metadata;
+pub(crate) mod posted;
+pub(crate) mod rule_set;
+pub(crate) mod schema_request;
+pub(crate) mod tags;
+pub(crate) mod timeout;

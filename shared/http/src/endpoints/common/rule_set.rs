@@ -1,0 +1,42 @@
+//! Rule sets on the wire (rest-api.md §3.6).
+
+use crate::protocol::read::{Members, Mismatch, boolean, constant, list, map, set, string};
+use registrar_api as api;
+use registrar_formats::json_text::{JsonKind, Value};
+use registrar_model::{EnableAt, Rule, RuleKind, RuleMode, RuleSet};
+
+/// Reads a rule set; missing lists are empty.
+pub(crate) fn read(value: Value<'_>) -> Result<Option<RuleSet>, Mismatch> {
+    let members = Members::like::<api::RuleSet<'_>>(value)?;
+    let rules = |name| Ok(members.get(name, |value| list(value, rule))?.unwrap_or_default());
+    Ok(Some(RuleSet {
+        migration_rules: rules("migrationRules")?,
+        domain_rules: rules("domainRules")?,
+        encoding_rules: rules("encodingRules")?,
+        enable_at: members.get("enableAt", |value| constant(value, "EnableAt", EnableAt::ALL, EnableAt::name))?,
+    }))
+}
+
+fn rule(value: Value<'_>) -> Result<Option<Rule>, Mismatch> {
+    if value.kind() == JsonKind::Null {
+        return Ok(None);
+    }
+    let members = Members::like::<api::Rule<'_>>(value)?;
+    Ok(Some(Rule {
+        name: members.get("name", string)?,
+        doc: members.get("doc", string)?,
+        kind: members
+            .get("kind", |value| constant(value, "RuleKind", RuleKind::ALL, RuleKind::name))?
+            .unwrap_or_default(),
+        mode: members
+            .get("mode", |value| constant(value, "RuleMode", RuleMode::ALL, RuleMode::name))?
+            .unwrap_or_default(),
+        rule_type: members.get("type", string)?,
+        tags: members.get("tags", set)?,
+        params: members.get("params", |value| map(value, string))?,
+        expr: members.get("expr", string)?,
+        on_success: members.get("onSuccess", string)?,
+        on_failure: members.get("onFailure", string)?,
+        disabled: members.get("disabled", boolean)?.unwrap_or_default(),
+    }))
+}

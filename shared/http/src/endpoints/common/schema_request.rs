@@ -1,0 +1,217 @@
+//! The body of register, lookup and compatibility (rest-api.md §3.1).
+
+use super::{metadata, rule_set, tags};
+use crate::protocol::failure::Failure;
+use crate::protocol::read::{Body, Members, Mismatch, boolean, integer, list, parse, string};
+use crate::protocol::shape::Shape::{Choice, Flag, Integer, List, Named, Text};
+use crate::protocol::shape::{Type, names, nullable};
+use crate::service::call::Call;
+use registrar_api as api;
+use registrar_formats::json_text::{JsonKind, Value};
+use registrar_model::{Reference, SchemaContent, SchemaId, SchemaType};
+use registrar_registry::{ReferenceRequest, SchemaRequest, TagChanges};
+
+pub(crate) fn schema_types() -> Vec<&'static str> {
+    names(SchemaType::ALL, SchemaType::name)
+}
+
+pub(crate) static SCHEMA_REQUEST: Type = Type {
+    name: "SchemaRequest",
+    meaning: "A schema to register, to look up or to check.",
+    members: &[
+        nullable(
+            "version",
+            Integer(-1),
+            "The number of the new version: that of the next version, -1 for the next or latest, 0 for any.",
+        ),
+        nullable("id", Integer(-1), "The id of the schema, which needs mode IMPORT; a negative number means no id."),
+        nullable("schemaType", Choice(schema_types), "The schema language; AVRO if absent."),
+        nullable("references", List(&Named(api::SchemaReference::NAME)), "The schemas it refers to."),
+        nullable("metadata", Named(api::Metadata::NAME), "The metadata. Absent and empty metadata differ."),
+        nullable("ruleSet", Named(api::RuleSet::NAME), "The rules."),
+        nullable("schema", Text, "The schema text. Without it, the text of the latest version is registered."),
+        nullable(
+            "schemaTagsToAdd",
+            List(&Named(api::SchemaTags::NAME)),
+            "Tags to write into the text; on registration only.",
+        ),
+        nullable(
+            "schemaTagsToRemove",
+            List(&Named(api::SchemaTags::NAME)),
+            "Tags to remove from the text; on registration only.",
+        ),
+        nullable(
+            "propagateSchemaTags",
+            Flag,
+            "Whether the schema gets the tags of the latest version; on registration only.",
+        ),
+    ],
+};
+
+pub(crate) static TAG_REQUEST: Type = Type {
+    name: "TagSchemaRequest",
+    meaning: "The differences between a version and the copy to register.",
+    members: &[
+        nullable("newVersion", Integer(0), "The number of the copy; that of the next version if absent."),
+        nullable("tagsToAdd", List(&Named(api::SchemaTags::NAME)), "Tags to write into the text."),
+        nullable("tagsToRemove", List(&Named(api::SchemaTags::NAME)), "Tags to remove from the text."),
+        nullable("metadata", Named(api::Metadata::NAME), "Metadata in place of those of the version."),
+        nullable(
+            "ruleSet",
+            Named(api::RuleSet::NAME),
+            "Rules in place of those of the version; not together with `rulesToMerge` and `rulesToRemove`.",
+        ),
+        nullable("rulesToMerge", Named(api::RuleSet::NAME), "Rules to add, or to replace by name."),
+        nullable("rulesToRemove", List(&Text), "Names of rules to remove."),
+    ],
+};
+
+/// Reads the body.
+pub(crate) fn read(value: Value<'_>) -> Result<SchemaRequest, Mismatch> {
+    let members = Members::of(value, &SCHEMA_REQUEST)?;
+    let tags = TagChanges {
+        add: members.get("schemaTagsToAdd", tags::read)?.unwrap_or_default(),
+        remove: members.get("schemaTagsToRemove", tags::read)?.unwrap_or_default(),
+        propagate: members.get("propagateSchemaTags", boolean)?.unwrap_or_default(),
+    };
+    // Tags without a version ask for the next one (§6.1 C1).
+    let version = if tags.add.is_empty() && tags.remove.is_empty() { 0 } else { -1 };
+    Ok(SchemaRequest {
+        version: members.get("version", integer)?.unwrap_or(version),
+        // A negative id means no id.
+        id: members.get("id", integer)?.and_then(|id| SchemaId::new(i64::from(id))),
+        schema_type: members.get("schemaType", string)?,
+        references: members.get("references", |value| list(value, reference))?.unwrap_or_default(),
+        metadata: members.get("metadata", metadata::read)?,
+        rule_set: members.get("ruleSet", rule_set::read)?,
+        schema: members.get("schema", string)?,
+        tags,
+    })
+}
+
+/// Reads the body of a registration as a stored content: nothing is resolved, and the text stays as it is.
+pub fn content_of(body: &str) -> Result<SchemaContent, String> {
+    let Body::Present(json) = parse(body.as_bytes()).map_err(|Mismatch(why)| why)? else {
+        return Err("the body is empty".to_owned());
+    };
+    let SchemaRequest { schema_type, references, metadata, rule_set, schema, .. } =
+        read(json.root()).map_err(|Mismatch(why)| why)?;
+    if let Some(rules) = &rule_set {
+        rules.validate().map_err(|error| error.to_string())?;
+    }
+    let complete =
+        |one: ReferenceRequest| Some(Reference { name: one.name?, subject: one.subject?, version: one.version? });
+    Ok(SchemaContent {
+        schema_type: SchemaType::parse(schema_type.as_deref().unwrap_or("AVRO")).ok_or("the schema type is unknown")?,
+        text: schema.ok_or("the schema is missing")?,
+        references: references.into_iter().map(complete).collect::<Option<_>>().ok_or("a reference lacks a member")?,
+        metadata,
+        rule_set,
+    })
+}
+
+/// A null reference is one without members, which the registry refuses.
+fn reference(value: Value<'_>) -> Result<Option<ReferenceRequest>, Mismatch> {
+    if value.kind() == JsonKind::Null {
+        return Ok(Some(ReferenceRequest::default()));
+    }
+    let members = Members::like::<api::SchemaReference<'_>>(value)?;
+    Ok(Some(ReferenceRequest {
+        name: members.get("name", string)?,
+        subject: members.get("subject", string)?,
+        version: members.get("version", integer)?,
+    }))
+}
+
+/// A schema to post.
+pub(crate) const SCHEMA_EXAMPLE: &str = r#"{"schemaType":"AVRO","schema":"{\"type\":\"record\",\"name\":\"Order\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"}]}"}"#;
+
+impl Call {
+    /// Reads the body of register, lookup and compatibility.
+    pub(crate) fn schema(&self, argument: &'static str) -> Result<SchemaRequest, Failure> {
+        self.read(argument, read)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::read::{Body, parse};
+    use registrar_formats::{EntityKind, TaggedEntity};
+
+    fn request(body: &str) -> Result<SchemaRequest, Mismatch> {
+        match parse(body.as_bytes())? {
+            Body::Present(json) => read(json.root()),
+            Body::Missing => panic!("no body"),
+        }
+    }
+
+    #[test]
+    fn a_whole_request() {
+        let request = request(
+            "{\"subject\":\"x\",\"version\":\"-1\",\"id\":7.0,\"schemaType\":\"AVRO\",\"references\":[{\"name\":\"n\",\
+             \"subject\":\"s\",\"version\":1,\"properties\":null,\"tags\":null},null],\"metadata\":{\"properties\":\
+             {\"a\":1.50}},\"ruleSet\":{\"domainRules\":[{\"name\":\"r\",\"kind\":\"CONDITION\",\"type\":\"CEL\"},null]},\
+             \"schema\":\"\\\"int\\\"\",\"schemaTagsToAdd\":[{\"schemaEntity\":\
+             {\"entityPath\":\".R.f\",\"entityType\":\"sr_field\"},\"tags\":[\"PII\"]}],\"unknown\":{\"x\":[NaN]}}",
+        )
+        .unwrap();
+        assert_eq!(request.version, -1);
+        assert_eq!(request.id, SchemaId::new(7));
+        assert_eq!(request.references.len(), 2);
+        assert_eq!(request.references[0].version, Some(1));
+        assert_eq!(request.references[1].name, None);
+        assert_eq!(request.metadata.unwrap().property("a"), Some("1.50"));
+        assert_eq!(request.rule_set.unwrap().domain_rules.len(), 1);
+        assert_eq!(request.schema.as_deref(), Some("\"int\""));
+        let tagged = TaggedEntity { path: ".R.f".into(), kind: EntityKind::Field, tags: vec!["PII".into()] };
+        assert_eq!(request.tags.add, [tagged]);
+    }
+
+    #[test]
+    fn defaults() {
+        let request = request("{\"id\":-1,\"references\":null,\"metadata\":null}").unwrap();
+        assert_eq!((request.version, request.id, request.schema_type), (0, None, None));
+        assert!(request.tags.add.is_empty() && request.tags.remove.is_empty() && !request.tags.propagate);
+        assert!(request.references.is_empty() && request.metadata.is_none() && request.schema.is_none());
+    }
+
+    #[test]
+    fn tags_ask_for_the_next_version() {
+        let tag = "[{\"schemaEntity\":{\"entityPath\":\"R\",\"entityType\":\"sr_record\"},\"tags\":[\"T\"]}]";
+        for (members, version) in [
+            (format!("\"schemaTagsToAdd\":{tag}"), -1),
+            (format!("\"schemaTagsToRemove\":{tag}"), -1),
+            (format!("\"schemaTagsToRemove\":{tag},\"version\":0"), 0),
+            (format!("\"schemaTagsToRemove\":{tag},\"version\":3"), 3),
+            ("\"schemaTagsToAdd\":[],\"propagateSchemaTags\":true".to_owned(), 0),
+        ] {
+            assert_eq!(request(&format!("{{{members}}}")).unwrap().version, version, "{members}");
+        }
+    }
+
+    #[test]
+    fn wrong_shapes() {
+        for (body, part) in [
+            ("[]", "`SchemaRequest` from Array"),
+            ("\"x\"", "`SchemaRequest` from String"),
+            ("{\"schema\":{\"type\":\"int\"}}", "in member \"schema\""),
+            ("{\"references\":{}}", "in member \"references\""),
+            ("{\"references\":[1]}", "`SchemaReference` from Integer"),
+            ("{\"metadata\":[]}", "`Metadata` from Array"),
+            ("{\"metadata\":{\"tags\":{\"a\":\"b\"}}}", "in member \"tags\" in member \"metadata\""),
+            ("{\"ruleSet\":{\"domainRules\":[{\"kind\":\"x\"}]}}", "accepted for Enum class: [TRANSFORM, CONDITION]"),
+            ("{\"version\":\"one\"}", "not a valid `Integer` value"),
+            ("{\"schemaTagsToAdd\":{}}", "in member \"schemaTagsToAdd\""),
+            ("{\"schemaTagsToAdd\":[{}]}", "Missing member \"schemaEntity\""),
+            ("{\"schemaTagsToAdd\":[{\"schemaEntity\":{\"entityPath\":\"R\"}}]}", "Missing member \"entityType\""),
+            (
+                "{\"schemaTagsToRemove\":[{\"schemaEntity\":{\"entityPath\":\"R\",\"entityType\":\"RECORD\"}}]}",
+                "accepted for Enum class: [sr_record, sr_field]",
+            ),
+        ] {
+            let Mismatch(message) = request(body).unwrap_err();
+            assert!(message.contains(part), "{body}: {message}");
+        }
+    }
+}

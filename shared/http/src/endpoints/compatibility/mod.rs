@@ -1,0 +1,4 @@
+//! Compatibility checks.
+
+pub(crate) mod parameters;
+pub(crate) mod routes;

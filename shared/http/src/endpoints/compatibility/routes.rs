@@ -1,0 +1,93 @@
+//! Compatibility (rest-api.md §4.4).
+
+use super::parameters::VERBOSE;
+use crate::endpoints::common::answers::show_verdict;
+use crate::endpoints::common::posted::invalid_schema;
+use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
+use crate::endpoints::states::errors::{disabled, target_disabled};
+use crate::protocol::parameters::NORMALIZE;
+use crate::protocol::shape::Shape::Named;
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{Disabled, InvalidSchema, InvalidVersion, SchemaTooLarge, VersionNotFound};
+use registrar_registry::{CheckOptions, RegistryError, Verdict};
+
+const GROUP: &str = "Compatibility";
+
+pub(crate) static ALL: Route = Route::post(
+    "/compatibility/subjects/{subject}/versions",
+    &all,
+    About {
+        id: "checkCompatibility",
+        rule: Rule::Subject(Action::CheckCompatibility),
+        group: GROUP,
+        summary: "Check a schema as registration would",
+        activity: "checking compatibility",
+        success: Success::json("The verdict.", Named(api::CompatibilityCheckResponse::NAME)),
+    },
+)
+.details(
+    "Against the live versions that the compatibility level of the subject asks for. With `verbose`, an invalid schema \
+     is a verdict and not an error. With an unknown subject every schema is compatible.",
+)
+.query(&[&NORMALIZE, &VERBOSE])
+.body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
+.errors(&[Disabled, InvalidSchema, SchemaTooLarge]);
+
+async fn all(call: Call) -> Answer {
+    let request = call.schema("check.request")?;
+    let verdict = call.registry().check_all(&call.subject(), request, options(&call)).await;
+    answer(&call, verdict)
+}
+
+pub(crate) static ONE: Route = Route::post(
+    "/compatibility/subjects/{subject}/versions/{version}",
+    &one,
+    About {
+        id: "checkCompatibilityWithVersion",
+        rule: Rule::Subject(Action::CheckCompatibility),
+        group: GROUP,
+        summary: "Check a schema against one version",
+        activity: "checking compatibility",
+        success: Success::json("The verdict.", Named(api::CompatibilityCheckResponse::NAME)),
+    },
+)
+.details(
+    "With `verbose`, an invalid schema is a verdict and not an error. Every schema is compatible with `latest` of an \
+     unknown subject.",
+)
+.query(&[&NORMALIZE, &VERBOSE])
+.body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
+.errors(&[Disabled, VersionNotFound, InvalidSchema, InvalidVersion, SchemaTooLarge]);
+
+async fn one(call: Call) -> Answer {
+    let request = call.schema("check.request")?;
+    let version = call.version()?;
+    let verdict = Box::pin(call.registry().check_one(&call.subject(), version, request, options(&call))).await;
+    answer(&call, verdict)
+}
+
+fn options(call: &Call) -> CheckOptions {
+    CheckOptions { normalize: call.query.flag(&NORMALIZE) }
+}
+
+/// With `verbose`, an invalid schema is a verdict; otherwise it is an error.
+fn answer(call: &Call, verdict: Result<Verdict, RegistryError>) -> Answer {
+    let verbose = call.query.flag(&VERBOSE);
+    let verdict = match verdict {
+        Err(RegistryError::InvalidSchema(reason)) if verbose => {
+            Verdict { is_compatible: false, messages: vec![invalid_schema(&reason)], advice: None }
+        }
+        Err(RegistryError::TargetDisabled(subject, version)) if verbose => {
+            Verdict { is_compatible: false, messages: vec![target_disabled(&subject, version)], advice: None }
+        }
+        Err(RegistryError::Disabled(how @ registrar_registry::Disabled::Content(..))) if verbose => {
+            Verdict { is_compatible: false, messages: vec![disabled(&how).1], advice: None }
+        }
+        other => other?,
+    };
+    json(&show_verdict(&verdict, verbose))
+}

@@ -1,0 +1,4 @@
+//! Configurations of the registry, of contexts and of subjects.
+
+pub(crate) mod bodies;
+pub(crate) mod routes;

@@ -1,0 +1,137 @@
+//! Configuration, at the top level and of a subject or context (rest-api.md §4.5).
+
+use super::bodies::read;
+use crate::endpoints::common::foreseen::{SentTexts, keep_to};
+use crate::protocol::parameters::{DEFAULT_TO_GLOBAL, STORED};
+use crate::protocol::shape::Shape::Named;
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{
+    ConfigNotSet, Denied, InvalidLevel, InvalidRuleSet, InvalidSubject, SchemaTooLarge, SubjectNotFound,
+};
+use registrar_registry::{RegistryError, SettingStamp};
+
+const GROUP: &str = "Configuration";
+const EXAMPLE: &str = r#"{"compatibility":"FULL"}"#;
+
+pub(crate) static GET_TOP: Route = Route::get(
+    "/config",
+    &get,
+    About {
+        id: "getTopLevelConfig",
+        rule: Rule::Scope(Action::ReadConfig),
+        group: GROUP,
+        summary: "Read the top-level configuration",
+        activity: "reading the configuration",
+        success: Success::json("The configuration.", Named(api::Config::NAME)),
+    },
+)
+.details("Members that are not set have the server's defaults.")
+.query(&[&DEFAULT_TO_GLOBAL, &STORED])
+.errors(&[ConfigNotSet]);
+
+pub(crate) static GET: Route = Route::get(
+    "/config/{subject}",
+    &get,
+    About {
+        id: "getConfig",
+        rule: Rule::Scope(Action::ReadConfig),
+        group: GROUP,
+        summary: "Read the configuration of a subject or context",
+        activity: "reading the configuration",
+        success: Success::json("The configuration.", Named(api::Config::NAME)),
+    },
+)
+.query(&[&DEFAULT_TO_GLOBAL, &STORED])
+.errors(&[ConfigNotSet]);
+
+async fn get(call: Call) -> Answer {
+    let (config, stamp) = if call.query.flag(&STORED) {
+        let (config, _) = call.registry().stored_settings(call.scope().as_ref()).await?;
+        let stamp = SettingStamp::of_config(config.as_ref());
+        (config.ok_or_else(|| RegistryError::ConfigNotSet(call.subject()))?, stamp)
+    } else {
+        call.registry().stamped_config(call.scope().as_ref(), call.query.flag(&DEFAULT_TO_GLOBAL)).await?
+    };
+    Ok(json(&api::Config::from(&config))?.stamped(stamp))
+}
+
+pub(crate) static PUT_TOP: Route = Route::put(
+    "/config",
+    &put,
+    About {
+        id: "updateTopLevelConfig",
+        rule: Rule::Scope(Action::UpdateConfig),
+        group: GROUP,
+        summary: "Change the top-level configuration",
+        activity: "updating the configuration",
+        success: Success::json("All members that are set after the change.", Named(api::ConfigUpdateRequest::NAME)),
+    },
+)
+.conditional()
+.named_body(api::ConfigUpdateRequest::NAME, EXAMPLE)
+.errors(&[InvalidLevel, Denied, SchemaTooLarge, InvalidRuleSet]);
+
+pub(crate) static PUT: Route = Route::put(
+    "/config/{subject}",
+    &put,
+    About {
+        id: "updateConfig",
+        rule: Rule::Scope(Action::UpdateConfig),
+        group: GROUP,
+        summary: "Change the configuration of a subject or context",
+        activity: "updating the configuration",
+        success: Success::json("All members that are set after the change.", Named(api::ConfigUpdateRequest::NAME)),
+    },
+)
+.conditional()
+.details("The subject need not exist.")
+.named_body(api::ConfigUpdateRequest::NAME, EXAMPLE)
+.errors(&[InvalidLevel, Denied, InvalidSubject, SchemaTooLarge, InvalidRuleSet]);
+
+async fn put(mut call: Call) -> Answer {
+    let update = call.read("updateConfig.request", read)?;
+    let sent = SentTexts::of(&update);
+    if let Some(room) = call.room {
+        call.registry = keep_to(room, call.registry, Some(sent.clone()));
+    }
+    let config = call.registry().set_config(call.scope().as_ref(), update).await?;
+    json(&api::ConfigUpdateRequest::from(&sent.repeated_in(config)))
+}
+
+pub(crate) static DELETE_TOP: Route = Route::delete(
+    "/config",
+    &delete,
+    About {
+        id: "deleteTopLevelConfig",
+        rule: Rule::Scope(Action::UpdateConfig),
+        group: GROUP,
+        summary: "Reset the top-level configuration",
+        activity: "deleting the configuration",
+        success: Success::json("The configuration before the delete.", Named(api::Config::NAME)),
+    },
+)
+.conditional()
+.errors(&[Denied]);
+
+pub(crate) static DELETE: Route = Route::delete(
+    "/config/{subject}",
+    &delete,
+    About {
+        id: "deleteConfig",
+        rule: Rule::Scope(Action::UpdateConfig),
+        group: GROUP,
+        summary: "Delete the configuration of a subject or context",
+        activity: "deleting the configuration",
+        success: Success::json("The configuration before the delete.", Named(api::Config::NAME)),
+    },
+)
+.conditional()
+.errors(&[SubjectNotFound, Denied]);
+
+async fn delete(call: Call) -> Answer {
+    json(&api::Config::from(&call.registry().delete_config(call.scope().as_ref()).await?))
+}

@@ -1,0 +1,220 @@
+//! Content rules and the dry run of a registration (`docs/guides/content-rules.md`): additions of ours.
+
+use super::bodies::{CONTENT_RULE_REQUEST, read};
+use super::validation::show_validation;
+use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
+use crate::protocol::context_prefix::BadContext;
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{FORCE_REGISTER, NORMALIZE, Parameter};
+use crate::protocol::shape::Shape::{Flag, List, Named, Text};
+use crate::service::call::{Answer, Answered, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{ContentRuleExists, ContentRuleNotFound, Denied, InvalidContentRule, SchemaTooLarge};
+use registrar_model::{ContentRule, ContextName, SubjectGlob};
+use registrar_registry::{PRESETS, Preset, RegisterOptions};
+
+const GROUP: &str = "Content rules";
+const EXAMPLE: &str = r#"{"name":"small","rule_type":"MaxSize","config":{"max_bytes":102400},"subjects":["orders-*"]}"#;
+
+pub(crate) static LIST: Route = Route::get(
+    "/config/validation/rules",
+    &list,
+    About {
+        id: "listContentRules",
+        rule: Rule::Registry(Action::ReadConfig),
+        group: GROUP,
+        summary: "List the content rules",
+        activity: "reading content rules",
+        success: Success::json("The rules, by name.", List(&Named(api::ContentRule::NAME))),
+    },
+)
+.details(
+    "An addition to Confluent's calls. They are the rules of the whole registry, also below the prefix of a context.",
+);
+
+async fn list(call: Call) -> Answer {
+    all(&call.registry().content_rules().await?)
+}
+
+fn all(rules: &[ContentRule]) -> Answer {
+    json(&rules.iter().map(api::ContentRule::from).collect::<Vec<_>>())
+}
+
+pub(crate) static ADD: Route = Route::post(
+    "/config/validation/rules",
+    &add,
+    About {
+        id: "addContentRule",
+        rule: Rule::Registry(Action::UpdateConfig),
+        group: GROUP,
+        summary: "Add a content rule",
+        activity: "changing a content rule",
+        success: Success::json("The rule.", Named(api::ContentRule::NAME)),
+    },
+)
+.details("An addition to Confluent's calls. It holds for every registration that commits later. The same rule again changes nothing.")
+.writes()
+.query(&[&RULE_CONTEXT])
+.body(&CONTENT_RULE_REQUEST, EXAMPLE)
+.errors(&[ContentRuleExists, InvalidContentRule, Denied, SchemaTooLarge]);
+
+async fn add(call: Call) -> Answer {
+    let rule = call.read("addContentRule.request", |body| read(body, None))?;
+    set(&call, rule, false).await
+}
+
+static RULE_CONTEXT: Parameter = Parameter {
+    name: "context",
+    shape: Text,
+    meaning: "The context of the `subjects` that name none; without `subjects` the rule holds for all of it. A rule that reaches \
+              outside it is neither stored, replaced nor deleted. The prefix of a context sets it.",
+};
+
+fn context(call: &Call) -> Result<Option<ContextName>, Failure> {
+    let parsed = |name: &str| {
+        ContextName::parse_lenient(name).ok_or_else(|| Failure::BadRequest(BadContext(name.to_owned()).message()))
+    };
+    call.query.all(&RULE_CONTEXT).next().map(parsed).transpose()
+}
+
+/// A client whose base URL has a context means the subjects of that context, here as in every other call.
+async fn set(call: &Call, mut rule: ContentRule, replaces: bool) -> Answer {
+    let context = context(call)?;
+    if let Some(context) = &context {
+        if rule.subjects.is_empty() {
+            rule.subjects.push(SubjectGlob("*".to_owned()));
+        }
+        for glob in rule.subjects.iter_mut().filter(|glob| glob.qualified().is_none()) {
+            glob.0 = format!(":{}:{}", context.as_str(), glob.0);
+        }
+    }
+    call.registry().set_content_rule(context.as_ref(), &rule, replaces).await?;
+    json(&api::ContentRule::from(&rule))
+}
+
+pub(crate) static GET: Route = Route::get(
+    "/config/validation/rules/{ruleName}",
+    &get,
+    About {
+        id: "getContentRule",
+        rule: Rule::Registry(Action::ReadConfig),
+        group: GROUP,
+        summary: "Read a content rule",
+        activity: "reading content rules",
+        success: Success::json("The rule.", Named(api::ContentRule::NAME)),
+    },
+)
+.details("An addition to Confluent's calls.")
+.errors(&[ContentRuleNotFound]);
+
+async fn get(call: Call) -> Answer {
+    json(&api::ContentRule::from(&call.registry().content_rule(call.param("ruleName")).await?))
+}
+
+pub(crate) static PUT: Route = Route::put(
+    "/config/validation/rules/{ruleName}",
+    &put,
+    About {
+        id: "setContentRule",
+        rule: Rule::Registry(Action::UpdateConfig),
+        group: GROUP,
+        summary: "Add or replace a content rule",
+        activity: "changing a content rule",
+        success: Success::json("The rule.", Named(api::ContentRule::NAME)),
+    },
+)
+.details("An addition to Confluent's calls. The body is the whole rule.")
+.query(&[&RULE_CONTEXT])
+.body(&CONTENT_RULE_REQUEST, EXAMPLE)
+.errors(&[InvalidContentRule, Denied, SchemaTooLarge]);
+
+async fn put(call: Call) -> Answer {
+    let rule = call.read("setContentRule.request", |body| read(body, Some(call.param("ruleName"))))?;
+    set(&call, rule, true).await
+}
+
+pub(crate) static DELETE: Route = Route::delete(
+    "/config/validation/rules/{ruleName}",
+    &delete,
+    About {
+        id: "deleteContentRule",
+        rule: Rule::Registry(Action::UpdateConfig),
+        group: GROUP,
+        summary: "Delete a content rule",
+        activity: "deleting a content rule",
+        success: Success::nothing("The rule is deleted."),
+    },
+)
+.details("An addition to Confluent's calls.")
+.query(&[&RULE_CONTEXT])
+.errors(&[ContentRuleNotFound, InvalidContentRule, Denied]);
+
+async fn delete(call: Call) -> Answer {
+    call.registry().delete_content_rule(context(&call)?.as_ref(), call.param("ruleName")).await?;
+    Ok(Answered::with(""))
+}
+
+pub(crate) static LIST_PRESETS: Route = Route::get(
+    "/config/validation/presets",
+    &presets,
+    About {
+        id: "listContentRulePresets",
+        rule: Rule::Registry(Action::ReadConfig),
+        group: GROUP,
+        summary: "List the presets of content rules",
+        activity: "listing presets",
+        success: Success::json("The rule that each preset adds.", List(&Named(api::ContentRule::NAME))),
+    },
+)
+.details("An addition to Confluent's calls. None is in force until it is added as a rule, with the member `preset`.")
+.without_table();
+
+async fn presets(_: Call) -> Answer {
+    all(&PRESETS.iter().filter_map(Preset::rule).collect::<Vec<_>>())
+}
+
+pub(crate) static VALIDATE: Route = Route::post(
+    "/subjects/{subject}/validate",
+    &validate,
+    About {
+        id: "validateSchema",
+        rule: Rule::Subject(Action::CheckCompatibility),
+        group: GROUP,
+        summary: "Try a registration without making it",
+        activity: "validating a schema",
+        success: Success::json("What the registration would answer, also if that is a refusal.", Named(api::Validation::NAME)),
+    },
+)
+.details(
+    "An addition to Confluent's calls. It takes the steps of a registration and writes nothing: parsing, content rules, \
+     references, compatibility. It does not ask whether the caller has `registerSchema`.",
+)
+.query(&[&NORMALIZE, &FORCE_REGISTER])
+.body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE);
+
+async fn validate(call: Call) -> Answer {
+    let request = call.schema("validate.request")?;
+    let (normalize, force) = (call.query.flag(&NORMALIZE), call.query.flag(&FORCE_REGISTER));
+    let options = RegisterOptions { normalize, force, ..RegisterOptions::default() };
+    let validation = call.registry().validate(&call.subject(), request, options).await?;
+    json(&show_validation(validation, !force, |failure| call.refusal(failure)))
+}
+
+pub(crate) static NO_DRY_RUN: Parameter = Parameter {
+    name: "dryRun",
+    shape: Flag,
+    meaning: "Refused with 400 unless it is `false`: the dry run is `POST /subjects/{subject}/validate`.",
+};
+
+/// Other registries ignore the parameter and register. So every value but `false` is refused, also a misspelt one.
+pub(crate) fn refuse_dry_run(call: &Call) -> Result<(), Failure> {
+    if call.query.all(&NO_DRY_RUN).all(|value| value.eq_ignore_ascii_case("false")) {
+        return Ok(());
+    }
+    let message =
+        "A registration has no dryRun, and nothing was registered; send the body to POST /subjects/{subject}/validate";
+    Err(Failure::BadRequest(message.to_owned()))
+}

@@ -1,0 +1,54 @@
+//! The answer of a dry run.
+
+use crate::protocol::failure::Failure;
+use crate::protocol::refusal::Refusal;
+use registrar_api as api;
+use registrar_registry::{RegistryError, Validation, Violation};
+
+/// `refusal` makes the answer that a registration gives for an error.
+pub(crate) fn show_validation(
+    validation: Validation,
+    compares: bool,
+    refusal: impl Fn(Failure) -> Refusal,
+) -> api::Validation {
+    let Validation { outcome, without_rules, violations, is_readable } = validation;
+    let texts = |errors| violations.iter().filter(|one| one.is_error() == errors).map(ToString::to_string).collect();
+    let mut shown = api::Validation {
+        is_valid: outcome.is_ok(),
+        errors: texts(true),
+        warnings: texts(false),
+        ..api::Validation::default()
+    };
+    shown.violations = violations.into_iter().map(show_violation).collect();
+    let last_error = without_rules.as_ref().map_or(outcome.as_ref().err(), |rest| rest.as_ref().err());
+    match last_error {
+        Some(RegistryError::Incompatible(_, messages)) => {
+            shown.is_compatible = Some(false);
+            shown.errors.extend_from_slice(messages);
+        }
+        Some(_) => {}
+        None => shown.is_compatible = compares.then_some(true),
+    }
+    let is_untold = last_error.is_some() && shown.is_compatible.is_none();
+    match outcome {
+        // Which versions a subject has is for those who may read it.
+        Ok(_) if !is_readable => {}
+        Ok(registered) => {
+            (shown.is_new, shown.version) = (Some(registered.is_new), Some(registered.version.get()));
+            shown.id = (!registered.is_new).then(|| registered.id.get());
+        }
+        Err(error) => {
+            let Refusal { code, message, .. } = refusal(error.into());
+            if is_untold {
+                let later = without_rules.and_then(Result::err).map(|error| refusal(error.into()).message);
+                shown.errors.push(later.unwrap_or_else(|| message.clone()));
+            }
+            (shown.error_code, shown.message) = (Some(code.number()), Some(message));
+        }
+    }
+    shown
+}
+
+fn show_violation(Violation { rule, severity, path, message }: Violation) -> api::Violation {
+    api::Violation { rule: rule.as_str().to_owned(), level: severity.name().to_owned(), path, message }
+}

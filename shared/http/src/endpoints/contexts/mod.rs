@@ -1,0 +1,5 @@
+//! Contexts.
+
+pub(crate) mod bodies;
+pub(crate) mod parameters;
+pub(crate) mod routes;

@@ -1,0 +1,108 @@
+//! Contexts (rest-api.md §4.7). Creating one, and reading its description, are additions of ours on paths where the
+//! reference has no such methods.
+
+use super::bodies::{CONTEXT_REQUEST, ContextRequest, read, show_context};
+use super::parameters::CONTEXT_PREFIX;
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{LIMIT, OFFSET};
+use crate::protocol::shape::Shape::{List, Named, Text};
+use crate::service::call::{Answer, Answered, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{ContextNotEmpty, InvalidSubject, NotFound, SchemaTooLarge};
+use registrar_model::{ContextName, Subject};
+
+const GROUP: &str = "Contexts";
+
+pub(crate) static LIST: Route = Route::get(
+    "/contexts",
+    &list,
+    About {
+        id: "listContexts",
+        rule: Rule::EachFound(Action::ReadContext),
+        group: GROUP,
+        summary: "List contexts",
+        activity: "listing contexts",
+        success: Success::json("The names of the contexts, with a dot in front.", List(&Text)),
+    },
+)
+.details("The default context `.` comes first, the others in order.")
+.query(&[&CONTEXT_PREFIX, &OFFSET, &LIMIT]);
+
+async fn list(call: Call) -> Answer {
+    let page = call.page(call.options().context_limits)?;
+    let prefix = call.query.text(&CONTEXT_PREFIX);
+    let mut contexts = call.registry().contexts().await?;
+    contexts.retain(|context| context.as_str().starts_with(&prefix));
+    json(&page.of(contexts).iter().map(ContextName::as_str).collect::<Vec<_>>())
+}
+
+pub(crate) static CREATE: Route = Route::post(
+    "/contexts",
+    &create,
+    About {
+        id: "createContext",
+        rule: Rule::EachFound(Action::ChangeContext),
+        group: GROUP,
+        summary: "Create or describe a context",
+        activity: "creating a context",
+        success: Success::json("The context.", Named(api::Context::NAME)),
+    },
+)
+.details("A registration creates its context as well. An addition to Confluent's calls.")
+.writes()
+.body(&CONTEXT_REQUEST, r#"{"name":"orders","description":"The team of orders"}"#)
+.errors(&[InvalidSubject, SchemaTooLarge]);
+
+async fn create(call: Call) -> Answer {
+    let ContextRequest { name, description } = call.read("createContext.request", read)?;
+    json(&show_context(&call.registry().create_context(&name, description).await?))
+}
+
+pub(crate) static GET: Route = Route::get(
+    "/contexts/{context}",
+    &get,
+    About {
+        id: "getContext",
+        rule: Rule::Context(Action::ReadContext),
+        group: GROUP,
+        summary: "Read a context",
+        activity: "reading a context",
+        success: Success::json("The context.", Named(api::Context::NAME)),
+    },
+)
+.details("An addition to Confluent's calls. The default context has no path: `/contexts/.` is answered as the root.")
+.errors(&[NotFound]);
+
+async fn get(call: Call) -> Answer {
+    json(&show_context(&call.registry().context(&name(&call)?).await?))
+}
+
+pub(crate) static DELETE: Route = Route::delete(
+    "/contexts/{context}",
+    &delete,
+    About {
+        id: "deleteContext",
+        rule: Rule::Context(Action::ChangeContext),
+        group: GROUP,
+        summary: "Delete a context",
+        activity: "deleting a context",
+        success: Success::nothing("The context is deleted."),
+    },
+)
+.details("Only a context without live and soft-deleted versions can be deleted. An unknown context counts as deleted.")
+.errors(&[ContextNotEmpty]);
+
+async fn delete(call: Call) -> Answer {
+    call.registry().delete_context(&name(&call)?).await?;
+    Ok(Answered::with(""))
+}
+
+/// The rewriting of paths turns every name into `:.ctx:`, except that of the default context, which has no path.
+fn name(call: &Call) -> Result<ContextName, Failure> {
+    let subject = Subject::parse(call.param("context"));
+    let names_one = subject.is_context() && !subject.context().is_default();
+    names_one.then(|| subject.context().clone()).ok_or(Failure::NotFound)
+}

@@ -1,0 +1,156 @@
+//! Drafts and their approval: calls of our own (`docs/guides/drafts.md`).
+
+use super::bodies::{show_created, show_draft, show_entry};
+use crate::endpoints::common::answers::show_registered;
+use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
+use crate::endpoints::common::timeout::REGISTER as REGISTER_TIMEOUT;
+use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{FORCE_REGISTER, FORMAT, NORMALIZE};
+use crate::protocol::shape::Shape::{Integer, List, Named};
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{
+    ContentRuleBroken, Disabled, DraftNotFound, Incompatible, InvalidRuleSet, InvalidSchema, InvalidSubject,
+    LegacyIncompatible, OwnDraft, SchemaTooLarge, TooManyDrafts,
+};
+use registrar_registry::RegisterOptions;
+use registrar_store::DraftNumber;
+
+const GROUP: &str = "Drafts";
+
+pub(crate) static LIST: Route = Route::get(
+    "/subjects/{subject}/drafts",
+    &list,
+    About {
+        id: "listDrafts",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "List the drafts of a subject",
+        activity: "listing drafts",
+        success: Success::json("The drafts by number, without their contents.", List(&Named(api::Draft::NAME))),
+    },
+);
+
+async fn list(call: Call) -> Answer {
+    let subject = call.subject();
+    let entries = call.registry().drafts(&subject).await?;
+    json(&entries.iter().map(|entry| show_entry(&subject, entry)).collect::<Vec<_>>())
+}
+
+pub(crate) static CREATE: Route = Route::post(
+    "/subjects/{subject}/drafts",
+    &create,
+    About {
+        id: "createDraft",
+        rule: Rule::Subject(Action::ChangeDrafts),
+        group: GROUP,
+        summary: "Store a schema as a draft",
+        activity: "creating a draft",
+        success: Success::json("The draft, without its content.", Named(api::Draft::NAME)),
+    },
+)
+.details(
+    "The schema must parse, and is compared with no version. `id`, `version` and the members for tags are refused. If the \
+     caller has a draft with this content, it is answered and nothing is written.",
+)
+.writes()
+.query(&[&NO_DRY_RUN])
+.body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
+.errors(&[Disabled, TooManyDrafts, InvalidSchema, InvalidSubject, SchemaTooLarge, InvalidRuleSet]);
+
+async fn create(call: Call) -> Answer {
+    refuse_dry_run(&call)?;
+    let subject = call.subject();
+    let entry = call.registry().create_draft(&subject, call.schema("createDraft.request")?).await?;
+    json(&show_created(&subject, &entry))
+}
+
+pub(crate) static GET: Route = Route::get(
+    "/subjects/{subject}/drafts/{draft}",
+    &get,
+    About {
+        id: "getDraft",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "Read a draft",
+        activity: "reading a draft",
+        success: Success::json("The draft.", Named(api::Draft::NAME)),
+    },
+)
+.errors(&[DraftNotFound]);
+
+async fn get(call: Call) -> Answer {
+    let subject = call.subject();
+    json(&show_draft(&subject, &call.registry().draft(&subject, number(&call)?).await?))
+}
+
+pub(crate) static DISCARD: Route = Route::delete(
+    "/subjects/{subject}/drafts/{draft}",
+    &discard,
+    About {
+        id: "discardDraft",
+        rule: Rule::Subject(Action::ChangeDrafts),
+        group: GROUP,
+        summary: "Discard a draft",
+        activity: "discarding a draft",
+        success: Success::json("The number of the draft.", Integer(1)),
+    },
+)
+.errors(&[DraftNotFound]);
+
+async fn discard(call: Call) -> Answer {
+    let number = number(&call)?;
+    call.registry().discard_draft(&call.subject(), number).await?;
+    json(&number.0)
+}
+
+pub(crate) static APPROVE: Route = Route::post(
+    "/subjects/{subject}/drafts/{draft}/approve",
+    &approve,
+    About {
+        id: "approveDraft",
+        rule: Rule::Subject(Action::ApproveDraft),
+        group: GROUP,
+        summary: "Register a draft",
+        activity: "approving a draft",
+        success: Success::json("The registered schema.", Named(api::RegisterSchemaResponse::NAME)),
+    },
+)
+.details(
+    "An ordinary registration with every check, whose transaction also removes the draft. A refusal keeps the draft. The \
+     caller needs `registerSchema`, too, and must not be the author.",
+)
+.writes()
+.timeout(REGISTER_TIMEOUT)
+.query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &NO_DRY_RUN])
+.errors(&[
+    ContentRuleBroken, Disabled,
+    OwnDraft,
+    DraftNotFound,
+    LegacyIncompatible,
+    Incompatible,
+    InvalidSchema,
+    InvalidSubject,
+    SchemaTooLarge,
+])
+.tells_state();
+
+async fn approve(call: Call) -> Answer {
+    refuse_dry_run(&call)?;
+    let options = RegisterOptions {
+        normalize: call.query.flag(&NORMALIZE),
+        format: call.query.text(&FORMAT),
+        force: call.query.flag(&FORCE_REGISTER),
+        ..RegisterOptions::default()
+    };
+    let registered = call.registry().approve_draft(&call.subject(), number(&call)?, &options).await?;
+    Ok(json(&show_registered(&registered))?.about(registered.version, registered.state))
+}
+
+fn number(call: &Call) -> Result<DraftNumber, Failure> {
+    call.param("draft").parse().map(DraftNumber).map_err(|_| Failure::NotFound)
+}

@@ -1,0 +1,177 @@
+//! The KEKs of the key registry (rest-api.md appendix B; `docs/guides/field-encryption.md`).
+
+use super::bodies::{KEK_REQUEST, KEK_UPDATE, read_kek, read_kek_update, show_kek};
+use super::parameters::{DEK_SUBJECT_PREFIXES, DELETED_KEYS, TEST_SHARING};
+use crate::Limits;
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{LIMIT, OFFSET, PERMANENT};
+use crate::protocol::shape::Shape::{List, Named, Text};
+use crate::service::call::{Answer, Answered, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{
+    InvalidKekOrDek, KekOrDekExists, KekOrDekNotFound, KekOrDekNotSoftDeleted, KekReferenced, KmsFailed, KmsForbidden,
+    UnsupportedMediaType,
+};
+use registrar_model::KekName;
+use registrar_registry::{KeyRegistryError, RegistryError};
+
+pub(crate) const GROUP: &str = "Key registry";
+/// The lists of the key registry are not paged unless the request asks for it.
+pub(crate) const WHOLE: Limits = Limits { default: i32::MAX.unsigned_abs(), max: i32::MAX.unsigned_abs() };
+
+pub(crate) static LIST: Route = Route::get(
+    "/dek-registry/v1/keks",
+    &list,
+    About {
+        id: "listKeks",
+        rule: Rule::Registry(Action::ReadKek),
+        group: GROUP,
+        summary: "List KEKs",
+        activity: "listing KEKs",
+        success: Success::json("The names, sorted.", List(&Text)),
+    },
+)
+.query(&[&DEK_SUBJECT_PREFIXES, &DELETED_KEYS, &OFFSET, &LIMIT]);
+
+async fn list(call: Call) -> Answer {
+    let (page, deleted) = (call.page(WHOLE)?, call.query.flag(&DELETED_KEYS));
+    let prefixes: Vec<&str> = call.query.all(&DEK_SUBJECT_PREFIXES).collect();
+    let names = page.of(call.registry().kek_names(&prefixes, deleted, page.end()).await?);
+    json(&names.iter().map(KekName::as_str).collect::<Vec<_>>())
+}
+
+pub(crate) static CREATE: Route = Route::post(
+    "/dek-registry/v1/keks",
+    &create,
+    About {
+        id: "createKek",
+        rule: Rule::Registry(Action::ManageKeks),
+        group: GROUP,
+        summary: "Create a KEK",
+        activity: "creating a KEK",
+        success: Success::json("The KEK.", Named(api::Kek::NAME)),
+    },
+)
+.writes()
+.details("An existing KEK is replaced only by one that differs in nothing but `deleted`.")
+.query(&[&TEST_SHARING])
+.body(&KEK_REQUEST, r#"{"name":"orders","kmsType":"local-kms","kmsKeyId":"orders"}"#)
+.errors(&[KekOrDekExists, InvalidKekOrDek, KmsForbidden, KmsFailed]);
+
+async fn create(call: Call) -> Answer {
+    let request = call.read("createKek.request", read_kek)?;
+    json(&show_kek(&call.registry().create_kek(request, call.query.flag(&TEST_SHARING)).await?))
+}
+
+pub(crate) static GET: Route = Route::get(
+    "/dek-registry/v1/keks/{name}",
+    &get,
+    About {
+        id: "getKek",
+        rule: Rule::Registry(Action::ReadKek),
+        group: GROUP,
+        summary: "Get a KEK",
+        activity: "reading a KEK",
+        success: Success::json("The KEK.", Named(api::Kek::NAME)),
+    },
+)
+.query(&[&DELETED_KEYS])
+.errors(&[KekOrDekNotFound, InvalidKekOrDek]);
+
+async fn get(call: Call) -> Answer {
+    json(&show_kek(&call.registry().kek(&kek_name(&call)?, call.query.flag(&DELETED_KEYS)).await?))
+}
+
+pub(crate) static PUT: Route = Route::put(
+    "/dek-registry/v1/keks/{name}",
+    &put,
+    About {
+        id: "updateKek",
+        rule: Rule::Registry(Action::ManageKeks),
+        group: GROUP,
+        summary: "Change a KEK",
+        activity: "changing a KEK",
+        success: Success::json("The KEK.", Named(api::Kek::NAME)),
+    },
+)
+.query(&[&TEST_SHARING])
+.body(&KEK_UPDATE, r#"{"doc":"For the personal data of orders"}"#)
+.errors(&[KekOrDekNotFound, InvalidKekOrDek, KmsForbidden, KmsFailed]);
+
+async fn put(call: Call) -> Answer {
+    let update = call.read("putKek.request", read_kek_update)?;
+    let (name, tests_sharing) = (kek_name(&call)?, call.query.flag(&TEST_SHARING));
+    json(&show_kek(&call.registry().update_kek(&name, &update, tests_sharing).await?))
+}
+
+pub(crate) static DELETE: Route = Route::delete(
+    "/dek-registry/v1/keks/{name}",
+    &delete,
+    About {
+        id: "deleteKek",
+        rule: Rule::Registry(Action::ManageKeks),
+        group: GROUP,
+        summary: "Delete a KEK",
+        activity: "deleting a KEK",
+        success: Success::nothing("The KEK is deleted."),
+    },
+)
+.details("A soft delete needs a KEK without live DEKs, a permanent delete one without any.")
+.query(&[&PERMANENT])
+.errors(&[KekOrDekNotFound, KekOrDekNotSoftDeleted, InvalidKekOrDek, KekReferenced]);
+
+async fn delete(call: Call) -> Answer {
+    call.registry().delete_kek(&kek_name(&call)?, call.query.flag(&PERMANENT)).await?;
+    Ok(Answered::with(""))
+}
+
+pub(crate) static UNDELETE: Route = Route::post(
+    "/dek-registry/v1/keks/{name}/undelete",
+    &undelete,
+    About {
+        id: "undeleteKek",
+        rule: Rule::Registry(Action::ManageKeks),
+        group: GROUP,
+        summary: "Undelete a KEK",
+        activity: "undeleting a KEK",
+        success: Success::nothing("The KEK is live."),
+    },
+)
+.writes()
+.errors(&[KekOrDekNotFound, InvalidKekOrDek, UnsupportedMediaType]);
+
+async fn undelete(call: Call) -> Answer {
+    call.registry().undelete_kek(&kek_name(&call)?).await?;
+    Ok(Answered::with(""))
+}
+
+/// It stores nothing. It counts as a write, because only the write function may encrypt with a KMS key.
+pub(crate) static TEST: Route = Route::post(
+    "/dek-registry/v1/keks/{name}/test",
+    &test,
+    About {
+        id: "testKek",
+        rule: Rule::Registry(Action::ManageKeks),
+        group: GROUP,
+        summary: "Test a shared KEK",
+        activity: "testing a KEK",
+        success: Success::json("The KEK: its KMS key has wrapped and unwrapped a new key.", Named(api::Kek::NAME)),
+    },
+)
+.writes()
+.errors(&[KekOrDekNotFound, InvalidKekOrDek, KmsForbidden, KmsFailed, UnsupportedMediaType]);
+
+async fn test(call: Call) -> Answer {
+    json(&show_kek(&call.registry().test_kek(&kek_name(&call)?).await?))
+}
+
+pub(crate) fn kek_name(call: &Call) -> Result<KekName, Failure> {
+    KekName::parse(call.param("name")).ok_or_else(|| invalid("name"))
+}
+
+pub(crate) fn invalid(member: &'static str) -> Failure {
+    RegistryError::from(KeyRegistryError::Invalid(member)).into()
+}

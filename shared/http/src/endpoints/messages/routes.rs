@@ -1,0 +1,203 @@
+//! Encoding, decoding and inference: calls of our own (`docs/guides/codecs.md`).
+
+use super::bodies::{DECODE_REQUEST, DecodeRequest, ENCODE_REQUEST, EncodeRequest, INFER_REQUEST, InferRequest};
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::SUBJECT;
+use crate::protocol::shape::Shape::Named;
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use crate::{CodecOptions, Codecs, WireMessage};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode;
+use registrar_api::ErrorCode::{
+    Disabled, InvalidSchema, InvalidVersion, NotFound, SchemaNotFound, SchemaTooLarge, SubjectNotFound, VersionNotFound,
+};
+use registrar_model::{Guid, SchemaId, SchemaType, Subject, VersionSpec};
+use registrar_registry::{RegistryError, SchemaAddress, WholeSchema};
+
+const GROUP: &str = "Messages";
+const ERRORS: &[ErrorCode] = &[
+    NotFound,
+    Disabled,
+    SubjectNotFound,
+    VersionNotFound,
+    SchemaNotFound,
+    InvalidSchema,
+    InvalidVersion,
+    SchemaTooLarge,
+];
+
+pub(crate) static ENCODE: Route = Route::post(
+    "/x/encode",
+    &encode,
+    About {
+        id: "encodeMessage",
+        rule: Rule::EachFound(Action::ReadById),
+        group: GROUP,
+        summary: "Encode JSON to the wire format",
+        activity: "encoding a message",
+        success: Success::json("The message.", Named(api::EncodedMessage::NAME)),
+    },
+)
+.details("Only with `REGISTRAR_CODECS`. Without `id`, `guid` or `version`, the latest version of `subject` is used.")
+.query(&[&SUBJECT])
+.body(&ENCODE_REQUEST, r#"{"id":1,"value":{"id":21}}"#)
+.errors(ERRORS)
+.unkept();
+
+async fn encode(call: Call) -> Answer {
+    let codecs = codecs(&call)?;
+    let EncodeRequest { value, id, guid, version, message_type, framing } = call.read_own("encodeMessage.request")?;
+    let address = named(&call, id, guid, version)?.map_or_else(|| in_subject(&call, VersionSpec::Latest), Ok)?;
+    let schema = read_schema(&call, address).await?;
+    let wire = codecs.encode(&schema, &value, message_type.as_deref(), framing).map_err(cannot("encode"))?;
+    let (message, header) =
+        (STANDARD.encode(wire.message).into(), wire.header.map(|header| STANDARD.encode(header).into()));
+    json(&api::EncodedMessage { id: schema.id.get(), guid: schema.guid.to_string().into(), message, header })
+}
+
+pub(crate) static DECODE: Route = Route::post(
+    "/x/decode",
+    &decode,
+    About {
+        id: "decodeMessage",
+        rule: Rule::EachFound(Action::ReadById),
+        group: GROUP,
+        summary: "Decode the wire format to JSON",
+        activity: "decoding a message",
+        success: Success::json("The content.", Named(api::DecodedMessage::NAME)),
+    },
+)
+.details("Only with `REGISTRAR_CODECS`. Without `id`, `guid` or `version`, the header or prefix names the schema.")
+.query(&[&SUBJECT])
+.body(&DECODE_REQUEST, r#"{"message":"AAAAAAEq"}"#)
+.errors(ERRORS)
+.unkept();
+
+async fn decode(call: Call) -> Answer {
+    let codecs = codecs(&call)?;
+    let DecodeRequest { message, header, bare, id, guid, version, message_type } =
+        call.read_own("decodeMessage.request")?;
+    if (bare && header.is_some()) || (!bare && message_type.is_some()) {
+        return Err(Failure::BadRequest("'messageType' needs 'bare', and 'bare' excludes 'header'".to_owned()));
+    }
+    let wire = WireMessage {
+        message: bytes("message", message)?,
+        header: header.map(|text| bytes("header", text)).transpose()?,
+    };
+    let address = match named(&call, id, guid, version)? {
+        Some(address) => address,
+        None if bare => in_subject(&call, VersionSpec::Latest)?,
+        None => codecs.address(&wire, subject(&call)).map_err(cannot("decode"))?,
+    };
+    let schema = read_schema(&call, address).await?;
+    let decoded = if bare {
+        codecs.decode_bare(&schema, &wire.message, message_type.as_deref())
+    } else {
+        codecs.decode(&schema, &wire)
+    };
+    let (value, message_type) = decoded.map_err(cannot("decode"))?;
+    let (schema_type, message_type) = (schema.content.schema_type.name().into(), message_type.map(Into::into));
+    json(&api::DecodedMessage {
+        id: schema.id.get(),
+        guid: schema.guid.to_string().into(),
+        schema_type,
+        message_type,
+        value,
+    })
+}
+
+pub(crate) static INFER: Route = Route::post(
+    "/x/infer",
+    &infer,
+    About {
+        id: "inferSchema",
+        rule: Rule::Registry(Action::ReadServer),
+        group: GROUP,
+        summary: "Make a schema from samples or a table",
+        activity: "inferring a schema",
+        success: Success::json("The schema. It is not registered.", Named(api::InferredSchema::NAME)),
+    },
+)
+.details("Only with `REGISTRAR_CODECS`.")
+.body(&INFER_REQUEST, r#"{"name":"Order","samples":[{"id":21}]}"#)
+.errors(&[NotFound])
+.without_table()
+.unkept();
+
+async fn infer(call: Call) -> Answer {
+    let codecs = codecs(&call)?;
+    admit(&call).await;
+    let InferRequest { schema_type, name, samples, table } = call.read_own("inferSchema.request")?;
+    let schema_type = schema_type.as_deref().map_or(Some(SchemaType::Avro), SchemaType::parse);
+    let schema_type = schema_type.ok_or_else(|| Failure::BadRequest("'schemaType' is AVRO or JSON".to_owned()))?;
+    let schema = match (samples, table, schema_type) {
+        (Some(samples), None, _) => codecs.infer(schema_type, name.as_deref(), &samples),
+        (None, Some(table), SchemaType::Avro) => codecs.infer_table(name.as_deref(), &table),
+        _ => Err("give either 'samples', or 'table' for Avro".to_owned()),
+    };
+    let schema = schema.map_err(cannot("infer"))?.to_string().into();
+    json(&api::InferredSchema { schema_type: schema_type.name().into(), schema })
+}
+
+fn codecs(call: &Call) -> Result<&'static dyn Codecs, Failure> {
+    let CodecOptions { is_on, built_in } = call.options().codecs;
+    built_in.filter(|_| is_on).ok_or(Failure::NoCodecs)
+}
+
+/// Returns the schema that the body names, if it names one.
+fn named(
+    call: &Call,
+    id: Option<i64>,
+    guid: Option<String>,
+    version: Option<i64>,
+) -> Result<Option<SchemaAddress>, Failure> {
+    let unknown = RegistryError::SchemaIdNotFound;
+    Ok(Some(match (id, guid, version.map(|number| number.to_string())) {
+        (None, None, None) => return Ok(None),
+        (Some(id), None, None) => {
+            SchemaAddress::Id(SchemaId::new(id).ok_or_else(|| unknown(id.to_string()))?, subject(call))
+        }
+        (None, Some(guid), None) => SchemaAddress::Guid(Guid::parse(&guid).ok_or_else(|| unknown(guid))?),
+        (None, None, Some(text)) => {
+            in_subject(call, VersionSpec::parse(&text).ok_or(RegistryError::InvalidVersion(text))?)?
+        }
+        _ => return Err(Failure::BadRequest("Give only one of 'id', 'guid' and 'version'".to_owned())),
+    }))
+}
+
+/// The subject is in the query, where the service replaces an alias and adds the context of the path.
+fn subject(call: &Call) -> Option<String> {
+    call.query.first(&SUBJECT).map(str::to_owned)
+}
+
+fn in_subject(call: &Call, version: VersionSpec) -> Result<SchemaAddress, Failure> {
+    let subject = Subject::parse(&call.query.text(&SUBJECT));
+    if subject.is_context() {
+        return Err(Failure::BadRequest("Name a schema: by 'id', by 'guid', or by 'subject' in the query".to_owned()));
+    }
+    Ok(SchemaAddress::Version(subject, version))
+}
+
+async fn read_schema(call: &Call, address: SchemaAddress) -> Result<WholeSchema, Failure> {
+    let schema = Box::pin(call.registry().whole_schema(address)).await?;
+    admit(call).await;
+    Ok(schema)
+}
+
+/// Every call is long work, since a few bytes can stand for many values.
+async fn admit(call: &Call) {
+    call.registry().admit(usize::MAX).await;
+}
+
+fn bytes(member: &str, text: String) -> Result<Vec<u8>, Failure> {
+    STANDARD.decode(text).map_err(|error| Failure::BadRequest(format!("'{member}' is not base64: {error}")))
+}
+
+fn cannot(verb: &'static str) -> impl Fn(String) -> Failure {
+    move |why| Failure::BadRequest(format!("Cannot {verb}: {why}"))
+}

@@ -1,0 +1,42 @@
+//! The features of the API, each in one folder.
+//!
+//! A folder has the routes with their handlers and, where the feature needs them, `parameters.rs` for its query parameters,
+//! `bodies.rs` for the readers of its requests and the making of its answers, and `errors.rs` for its own kinds of errors.
+//! `table` lists all routes, and `errors` maps every failure to a code. No feature uses those two.
+
+pub(crate) mod access;
+pub(crate) mod associations;
+pub(crate) mod audit;
+pub(crate) mod common;
+pub(crate) mod compatibility;
+pub(crate) mod config;
+pub(crate) mod content_rules;
+pub(crate) mod contexts;
+pub(crate) mod drafts;
+pub(crate) mod errors;
+pub(crate) mod key_registry;
+pub(crate) mod messages;
+pub(crate) mod mode;
+pub(crate) mod schemas;
+pub(crate) mod search;
+pub(crate) mod server;
+pub(crate) mod states;
+pub(crate) mod subjects;
+pub(crate) mod table;
+
+use crate::service::call::Endpoints;
+use crate::service::router::Router;
+use crate::{HttpOptions, HttpService};
+use registrar_registry::Registry;
+use std::sync::LazyLock;
+
+static ENDPOINTS: LazyLock<Endpoints> = LazyLock::new(|| Endpoints {
+    router: Router::new(table::ROUTES),
+    refusal: errors::refusal,
+    keep_to: |room, registry| common::foreseen::keep_to(room, registry, None),
+});
+
+/// A service over `registry`.
+pub fn service(registry: Registry, options: HttpOptions) -> HttpService {
+    HttpService::new(registry, options, &ENDPOINTS)
+}

@@ -1,0 +1,4 @@
+//! The search in schemas.
+
+pub(crate) mod bodies;
+pub(crate) mod routes;

@@ -1,0 +1,57 @@
+//! The search: a call of our own (`docs/guides/search.md`).
+
+use super::bodies::show_found;
+use crate::Limits;
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{CURSOR, DELETED, LATEST_ONLY, LIMIT, OFFSET, Parameter, SUBJECT_PREFIX};
+use crate::protocol::shape::Shape::{List, Named, Text};
+use crate::service::call::{Answer, Call, json_page};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::NotFound;
+use registrar_formats::search::SearchTerms;
+use registrar_model::SubjectPrefix;
+use registrar_registry::SearchQuery;
+
+static TERMS: Parameter = Parameter {
+    name: "q",
+    shape: Text,
+    meaning: "Terms that must all hold, at least one: a word, or a name after `subject:`, `record:`, `field:`, `tag:` or \
+              `owner:`, or a word after `doc:`. A `*` at the end makes a prefix. Case does not count.",
+};
+
+pub(crate) static GET: Route = Route::get(
+    "/search",
+    &get,
+    About {
+        id: "searchSchemas",
+        rule: Rule::EachFound(Action::ReadSubject),
+        group: "Schemas",
+        summary: "Search names, documentation, tags and owners",
+        activity: "searching schemas",
+        success: Success::json("The versions, by context, subject and number.", List(&Named(api::FoundVersion::NAME))),
+    },
+)
+.details(
+    "Without a prefix, all contexts are searched. A page has 100 versions by default. Its work is bounded, so a short or \
+     empty page may have a next one. Only in registrar.",
+)
+.query(&[&TERMS, &SUBJECT_PREFIX, &DELETED, &LATEST_ONLY, &OFFSET, &LIMIT, &CURSOR])
+.errors(&[NotFound]);
+
+async fn get(call: Call) -> Answer {
+    if !call.registry().settings().search {
+        return Err(Failure::NoSearch);
+    }
+    let query = SearchQuery {
+        terms: SearchTerms::parse(&call.query.text(&TERMS))
+            .map_err(|why| Failure::BadRequest(format!("Query parameter 'q' {why}")))?,
+        prefix: SubjectPrefix::parse(call.query.first(&SUBJECT_PREFIX).unwrap_or(":*:")),
+        deleted: call.query.flag(&DELETED),
+        latest_only: call.query.flag(&LATEST_ONLY),
+        window: call.window(Limits { default: 100, max: 1_000 })?,
+    };
+    json_page(&call.registry().search_versions(&query).await?, show_found)
+}

@@ -1,0 +1,82 @@
+//! Probes, which need no credentials and say only a status: calls of our own.
+
+use crate::protocol::failure::Failure;
+use crate::protocol::shape::Shape::Named;
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_api as api;
+use registrar_api::ErrorCode::Unavailable;
+use registrar_store::{Deadline, TimeLimit};
+use std::time::Duration;
+
+/// Probes of orchestrators give up after a few seconds.
+const PROBE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(2));
+
+pub(crate) static LIVE: Route = Route::get(
+    "/live",
+    &up,
+    About {
+        id: "getLive",
+        rule: Rule::Public,
+        group: "Server",
+        summary: "Check that the process answers",
+        activity: "answering a probe",
+        success: Success::json("It answers.", Named(api::Health::NAME)),
+    },
+)
+.without_table()
+.unkept();
+
+pub(crate) static HEALTH: Route = Route::get(
+    "/health",
+    &up,
+    About {
+        id: "getHealth",
+        rule: Rule::Public,
+        group: "Server",
+        summary: "The same as /live",
+        activity: "answering a probe",
+        success: Success::json("It answers.", Named(api::Health::NAME)),
+    },
+)
+.without_table()
+.unkept();
+
+async fn up(_: Call) -> Answer {
+    json(&api::Health { status: "UP".into() })
+}
+
+pub(crate) static READY: Route = Route::get(
+    "/ready",
+    &ready,
+    About {
+        id: "getReady",
+        rule: Rule::Public,
+        group: "Server",
+        summary: "Check that the table can be read",
+        activity: "answering a probe",
+        success: Success::json("It could be read within the last second.", Named(api::Health::NAME)),
+    },
+)
+.errors(&[Unavailable])
+.unkept();
+
+async fn ready(call: Call) -> Answer {
+    if is_ready(&call).await {
+        up(call).await
+    } else {
+        Err(Failure::Unavailable("the table cannot be read".to_owned()))
+    }
+}
+
+async fn is_ready(call: &Call) -> bool {
+    let mut last = call.shared.readiness.lock().await;
+    if let Some((_, is_ready)) = last.filter(|(at, _)| at.abs_diff(call.now()) < 1_000) {
+        return is_ready;
+    }
+    let probe = call.registry().store().for_request(&Deadline::new(PROBE_TIME)).check_layout(false).await;
+    let is_ready = probe.inspect_err(|error| tracing::warn!(%error, "not ready")).is_ok();
+    *last = Some((call.now(), is_ready));
+    is_ready
+}

@@ -1,0 +1,42 @@
+//! The census: a call of our own (`docs/operate/monitoring.md`).
+
+use crate::protocol::shape::Shape::Named;
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_model::SchemaType;
+use registrar_store::{Census, Gauge};
+
+pub(crate) static GET: Route = Route::get(
+    "/stats",
+    &get,
+    About {
+        id: "getStats",
+        // The numbers tell of changes in every context, as the events of the registry do.
+        rule: Rule::Registry(Action::ReadAudit),
+        group: "Server",
+        summary: "Count subjects, versions and schemas",
+        activity: "reading the statistics",
+        success: Success::json("The numbers.", Named(api::Stats::NAME)),
+    },
+)
+.details("The numbers come from counters, which change in the transaction of each write.")
+.unkept();
+
+async fn get(call: Call) -> Answer {
+    json(&show_stats(call.registry().store().census().await?))
+}
+
+fn show_stats(census: Census) -> api::Stats {
+    api::Stats {
+        subjects: census.get(Gauge::Subjects),
+        deleted_subjects: census.get(Gauge::DeletedSubjects),
+        versions: census.get(Gauge::Versions),
+        deleted_versions: census.get(Gauge::DeletedVersions),
+        schemas: SchemaType::ALL.iter().map(|&of| (of.name().to_owned(), census.get(Gauge::of(of)))).collect(),
+        needs_recount: census.needs_recount,
+        as_of: census.as_of,
+    }
+}

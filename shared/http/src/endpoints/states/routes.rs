@@ -1,0 +1,174 @@
+//! The states of versions, undelete, and the summary of a subject: calls of our own (`docs/guides/version-states.md`).
+
+use super::bodies::{STATE_REQUEST, read, show_state, show_summary};
+use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{DELETED, FORCE_REGISTER};
+use crate::protocol::shape::Shape::Named;
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode;
+use registrar_api::ErrorCode::{
+    Disabled, Incompatible, InvalidSchema, InvalidState, InvalidVersion, LegacyIncompatible, SchemaTooLarge,
+    SubjectNotFound, VersionNotFound,
+};
+use registrar_model::{VersionSpec, VersionState};
+use registrar_registry::StatedVersion;
+
+const GROUP: &str = "Versions";
+const ERRORS: &[ErrorCode] = &[SubjectNotFound, VersionNotFound, InvalidVersion];
+const STATED: Success = Success::json("The version with its state.", Named(api::VersionState::NAME));
+
+const fn change(id: &'static str, summary: &'static str) -> About {
+    let (rule, activity) = (Rule::Subject(Action::ChangeVersionState), "changing the state of a version");
+    About { id, rule, group: GROUP, summary, activity, success: STATED }
+}
+
+fn answer(stated: &StatedVersion) -> Answer {
+    Ok(json(&show_state(stated))?.about(stated.version, stated.state))
+}
+
+async fn set(call: &Call, state: VersionState) -> Answer {
+    answer(&call.registry().set_version_state(&call.subject(), call.version()?, state).await?)
+}
+
+pub(crate) static GET: Route = Route::get(
+    "/subjects/{subject}/versions/{version}/state",
+    &get,
+    About {
+        id: "getVersionState",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "Read the state of a version",
+        activity: "reading the state of a version",
+        success: STATED,
+    },
+)
+.details("Only in registrar.")
+.query(&[&DELETED])
+.errors(ERRORS)
+.tells_state();
+
+async fn get(call: Call) -> Answer {
+    answer(&call.registry().version_state(&call.subject(), call.version()?, call.query.flag(&DELETED)).await?)
+}
+
+pub(crate) static PUT: Route = Route::put(
+    "/subjects/{subject}/versions/{version}/state",
+    &put,
+    change("setVersionState", "Change the state of a version"),
+)
+.details("A live version can go from each state to each other one. Only in registrar.")
+.body(&STATE_REQUEST, r#"{"state":"DEPRECATED"}"#)
+.errors(&[SubjectNotFound, VersionNotFound, InvalidVersion, InvalidState])
+.tells_state();
+
+async fn put(call: Call) -> Answer {
+    set(&call, call.read("setVersionState.request", read)?).await
+}
+
+pub(crate) static DEPRECATE: Route = Route::post(
+    "/subjects/{subject}/versions/{version}/deprecate",
+    &deprecate,
+    change("deprecateVersion", "Deprecate a version"),
+)
+.details("The version works as before, and answers about it have `Deprecation` and `Warning`. Only in registrar.")
+.writes()
+.errors(ERRORS)
+.tells_state();
+
+async fn deprecate(call: Call) -> Answer {
+    set(&call, VersionState::Deprecated).await
+}
+
+pub(crate) static DISABLE: Route = Route::post(
+    "/subjects/{subject}/versions/{version}/disable",
+    &disable,
+    change("disableVersion", "Disable a version"),
+)
+.details(
+    "The version is refused by number and by content, is skipped by `latest`, and gets no new referrers. It stays \
+     readable by id and guid. Only in registrar.",
+)
+.writes()
+.errors(ERRORS)
+.tells_state();
+
+async fn disable(call: Call) -> Answer {
+    set(&call, VersionState::Disabled).await
+}
+
+pub(crate) static ENABLE: Route =
+    Route::post("/subjects/{subject}/versions/{version}/enable", &enable, change("enableVersion", "Enable a version"))
+        .details("Only in registrar.")
+        .writes()
+        .errors(ERRORS)
+        .tells_state();
+
+async fn enable(call: Call) -> Answer {
+    set(&call, VersionState::Enabled).await
+}
+
+pub(crate) static UNDELETE: Route = Route::post(
+    "/subjects/{subject}/versions/{version}/undelete",
+    &undelete,
+    About {
+        id: "undeleteVersion",
+        rule: Rule::Subject(Action::UndeleteVersion),
+        group: GROUP,
+        summary: "Make a soft-deleted version live again",
+        activity: "undeleting a version",
+        success: STATED,
+    },
+)
+.details(
+    "The version needs its number. It keeps its id and state, and must be compatible with the live versions. Only in \
+     registrar.",
+)
+.writes()
+.query(&[&FORCE_REGISTER, &NO_DRY_RUN])
+.errors(&[
+    registrar_api::ErrorCode::ContentRuleBroken,
+    Disabled,
+    SubjectNotFound,
+    VersionNotFound,
+    LegacyIncompatible,
+    Incompatible,
+    InvalidSchema,
+    InvalidVersion,
+    SchemaTooLarge,
+])
+.tells_state();
+
+async fn undelete(call: Call) -> Answer {
+    refuse_dry_run(&call)?;
+    let VersionSpec::Number(version) = call.version()? else {
+        return Err(Failure::BadRequest(
+            "The latest version is never deleted; name a version by its number".to_owned(),
+        ));
+    };
+    answer(&call.registry().undelete_version(&call.subject(), version, call.query.flag(&FORCE_REGISTER)).await?)
+}
+
+pub(crate) static SUMMARY: Route = Route::get(
+    "/subjects/{subject}",
+    &summary,
+    About {
+        id: "getSubject",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: "Subjects",
+        summary: "Summarize a subject",
+        activity: "reading a subject",
+        success: Success::json("The summary.", Named(api::SubjectSummary::NAME)),
+    },
+)
+.details("Only in registrar.")
+.query(&[&DELETED])
+.errors(&[SubjectNotFound]);
+
+async fn summary(call: Call) -> Answer {
+    json(&show_summary(&call.registry().subject_summary(&call.subject(), call.query.flag(&DELETED)).await?))
+}

@@ -1,0 +1,5 @@
+//! Subjects and their versions.
+
+pub(crate) mod parameters;
+pub(crate) mod routes;
+pub(crate) mod versions;

@@ -1,0 +1,126 @@
+//! Subjects (rest-api.md §4.1).
+
+use super::parameters::{DELETED_ONLY, VALUE};
+use crate::endpoints::common::answers::show_version;
+use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
+use crate::endpoints::common::timeout::DELETE_SUBJECT;
+use crate::protocol::parameters::{CURSOR, DELETED, FORMAT, KEY, LIMIT, NORMALIZE, OFFSET, PERMANENT, SUBJECT_PREFIX};
+use crate::protocol::shape::Shape::{Integer, List, Named, Text};
+use crate::service::call::{Answer, Call, json, json_page};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{
+    Denied, Disabled, InvalidSchema, Referenced, SchemaNotFound, SchemaTooLarge, SubjectAssociated, SubjectNotFound,
+    SubjectNotSoftDeleted, SubjectSoftDeleted,
+};
+use registrar_model::{SubjectPrefix, Version};
+use registrar_registry::{LookupOptions, SubjectFilter, VersionOptions};
+
+const GROUP: &str = "Subjects";
+
+pub(crate) static LIST: Route = Route::get(
+    "/subjects",
+    &list,
+    About {
+        id: "listSubjects",
+        rule: Rule::EachFound(Action::ReadSubject),
+        group: GROUP,
+        summary: "List subjects",
+        activity: "listing subjects",
+        success: Success::json("The names of the subjects, each with its context.", List(&Text)),
+    },
+)
+.details("Sorted. Without a prefix, the subjects of all contexts. A subject is soft-deleted if all its versions are.")
+.query(&[&SUBJECT_PREFIX, &DELETED, &DELETED_ONLY, &OFFSET, &LIMIT, &CURSOR]);
+
+async fn list(call: Call) -> Answer {
+    let prefix = SubjectPrefix::parse(call.query.first(&SUBJECT_PREFIX).unwrap_or(":*:"));
+    let filter = match (call.query.flag(&DELETED_ONLY), call.query.flag(&DELETED)) {
+        (true, _) => SubjectFilter::OnlyDeleted,
+        (false, true) => SubjectFilter::WithDeleted,
+        (false, false) => SubjectFilter::Live,
+    };
+    let window = call.window(call.options().subject_limits)?;
+    json_page(&call.registry().subjects(&prefix, filter, &window).await?, ToString::to_string)
+}
+
+pub(crate) static LOOKUP: Route = Route::post(
+    "/subjects/{subject}",
+    &lookup,
+    About {
+        id: "lookUpSchema",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "Look up a schema by its content",
+        activity: "looking up a schema",
+        success: Success::json("The version.", Named(api::Schema::NAME)),
+    },
+)
+.query(&[&NORMALIZE, &FORMAT, &DELETED])
+.body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
+.errors(&[Disabled, SubjectNotFound, SchemaNotFound, InvalidSchema, SchemaTooLarge])
+.tells_state();
+
+async fn lookup(call: Call) -> Answer {
+    let request = call.schema("lookup.request")?;
+    let options = LookupOptions {
+        normalize: call.query.flag(&NORMALIZE),
+        deleted: call.query.flag(&DELETED),
+        format: call.query.text(&FORMAT),
+    };
+    let found = Box::pin(call.registry().lookup(&call.subject(), request, &options)).await?;
+    Ok(json(&show_version(&found))?.about(found.version, found.state))
+}
+
+pub(crate) static DELETE: Route = Route::delete(
+    "/subjects/{subject}",
+    &delete,
+    About {
+        id: "deleteSubject",
+        rule: Rule::Subject(Action::DeleteSubject),
+        group: GROUP,
+        summary: "Delete a subject",
+        activity: "deleting a subject",
+        success: Success::json("The numbers of the deleted versions.", List(&Integer(1))),
+    },
+)
+.details("First a soft delete, then a permanent one with `permanent`. Its ids resolve until the permanent delete.")
+.timeout(DELETE_SUBJECT)
+.query(&[&PERMANENT])
+.errors(&[SubjectNotFound, SubjectSoftDeleted, SubjectNotSoftDeleted, Denied, Referenced, SubjectAssociated]);
+
+async fn delete(call: Call) -> Answer {
+    let deleted = call.registry().delete_subject(&call.subject(), call.query.flag(&PERMANENT)).await?;
+    json(&deleted.into_iter().map(Version::get).collect::<Vec<_>>())
+}
+
+pub(crate) static WITH_METADATA: Route = Route::get(
+    "/subjects/{subject}/metadata",
+    &with_metadata,
+    About {
+        id: "getLatestWithMetadata",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "Read the latest version with given metadata properties",
+        activity: "looking up metadata",
+        success: Success::json("The version.", Named(api::Schema::NAME)),
+    },
+)
+.details("Without properties, the latest version that has metadata.")
+.query(&[&KEY, &VALUE, &FORMAT, &DELETED])
+.errors(&[SubjectNotFound, SchemaNotFound])
+.tells_state();
+
+async fn with_metadata(call: Call) -> Answer {
+    let values = call.query.all(&VALUE).map(str::to_owned);
+    let properties: Vec<_> = call.query.all(&KEY).map(str::to_owned).zip(values).collect();
+    let options = VersionOptions {
+        deleted: call.query.flag(&DELETED),
+        format: call.query.text(&FORMAT),
+        ..VersionOptions::default()
+    };
+    let found = call.registry().latest_with_metadata(&call.subject(), &properties, &options).await?;
+    Ok(json(&show_version(&found))?.about(found.version, found.state))
+}

@@ -1,0 +1,244 @@
+//! Versions of a subject (rest-api.md §4.2).
+
+use super::parameters::{CREATED_BY, DELETED_AS_NEGATIVE, DELETED_ONLY};
+use crate::endpoints::common::answers::{show_registered, show_version};
+use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST, TAG_REQUEST};
+use crate::endpoints::common::tags;
+use crate::endpoints::common::timeout::{DELETE_VERSION, REGISTER as REGISTER_TIMEOUT};
+use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
+use crate::protocol::parameters::{
+    CURSOR, DELETED, FIND_TAGS, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, PERMANENT, REFERENCE_FORMAT,
+};
+use crate::protocol::shape::Shape::{Integer, List, Named};
+use crate::service::call::{Answer, Answered, Call, json, json_page};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{
+    ContentRuleBroken, Denied, Disabled, Incompatible, InvalidRuleSet, InvalidSchema, InvalidSubject, InvalidVersion,
+    LegacyIncompatible, Referenced, SchemaTooLarge, SubjectAssociated, SubjectNotFound, VersionNotFound,
+    VersionNotSoftDeleted, VersionSoftDeleted,
+};
+use registrar_registry::{RegisterOptions, VersionFilter, VersionOptions};
+
+const GROUP: &str = "Versions";
+
+pub(crate) static LIST: Route = Route::get(
+    "/subjects/{subject}/versions",
+    &list,
+    About {
+        id: "listVersions",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "List the versions of a subject",
+        activity: "listing versions",
+        success: Success::json("The numbers of the versions.", List(&Integer(i32::MIN))),
+    },
+)
+.details("Sorted by number; the minus signs of `deletedAsNegative` do not count.")
+.query(&[&DELETED, &DELETED_ONLY, &DELETED_AS_NEGATIVE, &OFFSET, &LIMIT])
+.errors(&[SubjectNotFound]);
+
+async fn list(call: Call) -> Answer {
+    let filter = VersionFilter {
+        deleted: call.query.flag(&DELETED),
+        deleted_only: call.query.flag(&DELETED_ONLY),
+        deleted_as_negative: call.query.flag(&DELETED_AS_NEGATIVE),
+    };
+    let page = call.page(call.options().version_limits)?;
+    json(&page.of(call.registry().versions(&call.subject(), filter).await?))
+}
+
+pub(crate) static REGISTER: Route = Route::post(
+    "/subjects/{subject}/versions",
+    &register,
+    About {
+        id: "registerSchema",
+        rule: Rule::Subject(Action::RegisterSchema),
+        group: GROUP,
+        summary: "Register a schema",
+        activity: "registering a schema",
+        success: Success::json("The registered schema.", Named(api::RegisterSchemaResponse::NAME)),
+    },
+)
+.details("A schema that the subject has already is answered with its version, and nothing is written.")
+.writes()
+.timeout(REGISTER_TIMEOUT)
+.query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &NO_DRY_RUN])
+.body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
+.tells_state()
+.errors(&[
+    LegacyIncompatible,
+    Incompatible,
+    InvalidSchema,
+    Denied,
+    ContentRuleBroken,
+    Disabled,
+    InvalidSubject,
+    SchemaTooLarge,
+    InvalidRuleSet,
+]);
+
+async fn register(call: Call) -> Answer {
+    refuse_dry_run(&call)?;
+    let request = call.schema("register.request")?;
+    let options = RegisterOptions {
+        normalize: call.query.flag(&NORMALIZE),
+        format: call.query.text(&FORMAT),
+        force: call.query.flag(&FORCE_REGISTER),
+        ..RegisterOptions::default()
+    };
+    let registered = call.registry().register(&call.subject(), request, &options).await?;
+    Ok(json(&show_registered(&registered))?.about(registered.version, registered.state))
+}
+
+pub(crate) static GET: Route = Route::get(
+    "/subjects/{subject}/versions/{version}",
+    &get,
+    About {
+        id: "getVersion",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "Read a version",
+        activity: "reading a version",
+        success: Success::json("The version.", Named(api::Schema::NAME)),
+    },
+)
+.query(&[&FORMAT, &REFERENCE_FORMAT, &DELETED, &FIND_TAGS, &CREATED_BY])
+.errors(&[Disabled, SubjectNotFound, VersionNotFound, InvalidVersion])
+.tells_state();
+
+async fn get(call: Call) -> Answer {
+    let find_tags = call.query.all(&FIND_TAGS).map(str::to_owned).collect();
+    let options = VersionOptions { find_tags, ..options(&call) };
+    let found = call.registry().version(&call.subject(), call.version()?, &options).await?;
+    let mut shown = show_version(&found);
+    shown.created_by = found.created_by.as_deref().filter(|_| call.query.flag(&CREATED_BY)).map(Into::into);
+    Ok(json(&shown)?.about(found.version, found.state))
+}
+
+fn options(call: &Call) -> VersionOptions {
+    VersionOptions {
+        deleted: call.query.flag(&DELETED),
+        format: call.query.text(&FORMAT),
+        reference_format: call.query.text(&REFERENCE_FORMAT),
+        find_tags: Vec::new(),
+    }
+}
+
+pub(crate) static TEXT: Route = Route::get(
+    "/subjects/{subject}/versions/{version}/schema",
+    &text,
+    About {
+        id: "getVersionText",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "Read the schema text of a version",
+        activity: "reading a version",
+        success: Success::schema_text(),
+    },
+)
+.query(&[&FORMAT, &DELETED])
+.errors(&[Disabled, SubjectNotFound, VersionNotFound, InvalidVersion])
+.tells_state();
+
+async fn text(call: Call) -> Answer {
+    let found = call.registry().version(&call.subject(), call.version()?, &options(&call)).await?;
+    Ok(Answered::with(found.content.text).about(found.version, found.state))
+}
+
+pub(crate) static REFERENCED_BY: Route = Route::get(
+    "/subjects/{subject}/versions/{version}/referencedby",
+    &referenced_by,
+    About {
+        id: "listReferrers",
+        rule: Rule::Subject(Action::ReadSubject),
+        group: GROUP,
+        summary: "List the schemas that refer to a version",
+        activity: "listing referrers",
+        success: Success::json("The ids of the schemas.", List(&Integer(0))),
+    },
+)
+.query(&[&DELETED, &OFFSET, &LIMIT, &CURSOR])
+.errors(&[SubjectNotFound, VersionNotFound, InvalidVersion]);
+
+async fn referenced_by(call: Call) -> Answer {
+    let version = call.version()?;
+    let window = call.window(call.options().schema_limits)?;
+    let ids = call.registry().referenced_by(&call.subject(), version, call.query.flag(&DELETED), &window).await?;
+    json_page(&ids, |id| id.get())
+}
+
+pub(crate) static DELETE: Route = Route::delete(
+    "/subjects/{subject}/versions/{version}",
+    &delete,
+    About {
+        id: "deleteVersion",
+        rule: Rule::Subject(Action::DeleteVersion),
+        group: GROUP,
+        summary: "Delete a version",
+        activity: "deleting a version",
+        success: Success::json("The number of the version.", Integer(1)),
+    },
+)
+.details("First a soft delete, then a permanent one with `permanent`.")
+.timeout(DELETE_VERSION)
+.query(&[&PERMANENT])
+.errors(&[
+    SubjectNotFound,
+    VersionNotFound,
+    VersionSoftDeleted,
+    VersionNotSoftDeleted,
+    InvalidVersion,
+    Denied,
+    Referenced,
+    SubjectAssociated,
+]);
+
+async fn delete(call: Call) -> Answer {
+    let permanent = call.query.flag(&PERMANENT);
+    let deleted = call.registry().delete_version(&call.subject(), call.version()?, permanent).await?;
+    json(&deleted.get())
+}
+
+pub(crate) static TAG: Route = Route::post(
+    "/subjects/{subject}/versions/{version}/tags",
+    &tag,
+    About {
+        id: "tagVersion",
+        rule: Rule::Subject(Action::TagVersion),
+        group: GROUP,
+        summary: "Register a copy of a version with other tags, metadata or rules",
+        activity: "tagging a version",
+        success: Success::json("The registered copy.", Named(api::RegisterSchemaResponse::NAME)),
+    },
+)
+.writes()
+.timeout(REGISTER_TIMEOUT)
+.query(&[&NO_DRY_RUN])
+.body(
+    &TAG_REQUEST,
+    r#"{"tagsToAdd":[{"schemaEntity":{"entityPath":"Order.id","entityType":"sr_field"},"tags":["PII"]}]}"#,
+)
+.errors(&[
+    SubjectNotFound,
+    VersionNotFound,
+    ContentRuleBroken,
+    LegacyIncompatible,
+    Incompatible,
+    InvalidSchema,
+    InvalidVersion,
+    Denied,
+    Disabled,
+    InvalidSubject,
+    SchemaTooLarge,
+    InvalidRuleSet,
+]);
+
+async fn tag(call: Call) -> Answer {
+    refuse_dry_run(&call)?;
+    let request = call.read("tagSchema.request", tags::request)?;
+    let registered = call.registry().tag_version(&call.subject(), call.version()?, request).await?;
+    json(&show_registered(&registered))
+}

@@ -1,0 +1,87 @@
+//! Cursors of lists on the wire: the parameter `cursor`, and the header `Link` (RFC 8288) that has the next one.
+
+use super::failure::Failure;
+use super::parameters::{CURSOR, OFFSET};
+use super::query::Query;
+use super::random::random;
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use registrar_model::Subject;
+use registrar_registry::Cursor;
+use registrar_store::Epoch;
+use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
+
+/// An encrypted position is filled up to a multiple of this, so that it does not tell the length of a name.
+const BLOCK_BYTES: usize = 256;
+
+/// The position in a request. A blank cursor counts as absent.
+pub(crate) fn read<T>(query: &Query, sealing: Sealing<'_>, parse: fn(&str) -> Option<T>) -> Result<Option<T>, Failure> {
+    let Some(text) = query.first(&CURSOR).filter(|text| !text.is_empty()) else { return Ok(None) };
+    let refusal =
+        || Failure::BadRequest("Query parameter 'cursor' is not one from the Link header of a list".to_owned());
+    let mut bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| refusal())?;
+    let plain = match sealing {
+        Some((seal, principal)) => seal.open(&mut bytes, principal),
+        None => str::from_utf8(&bytes).ok(),
+    };
+    plain.and_then(parse).map(Some).ok_or_else(refusal)
+}
+
+/// Reads the text of [`position`].
+pub(crate) fn parse(text: &str) -> Option<Cursor> {
+    let (numbers, subject) = text.split_once(' ')?;
+    let (number, skips) = numbers.split_once('+').unwrap_or((numbers, "0"));
+    let subject = Subject::parse(subject);
+    subject.check().ok()?;
+    Some(Cursor { subject, number: number.parse().ok()?, skips: skips.parse().ok()? })
+}
+
+pub(crate) fn position(Cursor { subject, number, skips }: &Cursor) -> String {
+    if *skips == 0 { format!("{number} {subject}") } else { format!("{number}+{skips} {subject}") }
+}
+
+/// The value of `Link` for the page after a position. The address is a query alone, so it is right behind any stage, base path or
+/// proxy. `query` is that of the request as it was sent.
+pub(crate) fn link(query: Query, sealing: Sealing<'_>, position: String) -> Result<String, Failure> {
+    let bytes = match sealing {
+        Some((seal, principal)) => seal.close(position.into_bytes(), principal)?,
+        None => position.into_bytes(),
+    };
+    let mut query = query.only(|name| name != OFFSET.name);
+    query.set(&CURSOR, URL_SAFE_NO_PAD.encode(bytes));
+    Ok(format!("<?{}>; rel=\"next\"", query.encoded()))
+}
+
+/// The key of a caller's cursors, and the name of its principal; `None` if cursors are not encrypted.
+pub(crate) type Sealing<'a> = Option<(&'a Seal, &'a str)>;
+
+/// The key of cursors. Each is valid for one principal, until the policy changes.
+pub(crate) struct Seal(LessSafeKey);
+
+impl Seal {
+    /// Before the first epoch is written, each process has a key of its own.
+    pub(crate) fn new(epoch: &Epoch) -> Result<Self, Failure> {
+        let secret = if epoch.number == 0 { random()? } else { epoch.secret };
+        Ok(Self(LessSafeKey::new(UnboundKey::new(&AES_256_GCM, &secret).map_err(unsealed)?)))
+    }
+
+    fn close(&self, mut bytes: Vec<u8>, principal: &str) -> Result<Vec<u8>, Failure> {
+        let nonce = random()?;
+        bytes.resize(bytes.len().next_multiple_of(BLOCK_BYTES), 0);
+        self.0
+            .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(principal), &mut bytes)
+            .map_err(unsealed)?;
+        bytes.extend(nonce);
+        Ok(bytes)
+    }
+
+    fn open<'a>(&self, bytes: &'a mut [u8], principal: &str) -> Option<&'a str> {
+        let (sealed, nonce) = bytes.split_last_chunk_mut()?;
+        let plain = self.0.open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::from(principal), sealed).ok()?;
+        Some(str::from_utf8(plain).ok()?.trim_end_matches('\0'))
+    }
+}
+
+fn unsealed(_: ring::error::Unspecified) -> Failure {
+    Failure::Internal("a cursor cannot be encrypted".to_owned())
+}

@@ -1,0 +1,24 @@
+//! What all routes have in common on the wire: paths, queries, media types, the lenient reader of bodies, headers, pagination
+//! and limits. Nothing here knows a route or a caller.
+
+pub(crate) mod answer_limit;
+pub(crate) mod caching;
+pub(crate) mod context_prefix;
+pub(crate) mod cors;
+pub(crate) mod cursor;
+pub(crate) mod encoding;
+pub(crate) mod failure;
+pub(crate) mod in_flight;
+pub(crate) mod media_type;
+pub(crate) mod pagination;
+pub(crate) mod parameters;
+pub(crate) mod path;
+pub(crate) mod query;
+pub(crate) mod random;
+pub(crate) mod read;
+pub(crate) mod refusal;
+pub(crate) mod reply;
+pub(crate) mod request_id;
+pub(crate) mod response_headers;
+pub(crate) mod shape;
+pub(crate) mod state_headers;

@@ -1,0 +1,229 @@
+//! An answer: status and body, then the headers that every answer has.
+
+use super::cors::AllowedOrigins;
+use super::refusal::Refusal;
+use super::response_headers::{ResponseHeaders, add};
+use super::state_headers::StateHeaders;
+use super::{caching, cors as web_pages, encoding, media_type, path, request_id};
+use crate::AnswerLimit;
+use bytes::Bytes;
+use http::header::{
+    ALLOW, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, LINK, VARY, WWW_AUTHENTICATE,
+};
+use http::request::Parts;
+use http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
+use registrar_api::ErrorBody;
+use registrar_registry::SettingStamp;
+use std::time::{Duration, SystemTime};
+
+/// An extension of a response: a server holds it back for this long. The service does not wait, since that would take the place
+/// of another request.
+#[derive(Clone, Copy, Debug)]
+pub struct Delay(pub Duration);
+
+/// The options that decide about the headers and the encoding of every response.
+pub(crate) trait ReplyOptions {
+    fn response_headers(&self) -> &ResponseHeaders;
+    fn allowed_origins(&self) -> &AllowedOrigins;
+    fn gzip(&self) -> bool;
+    /// Whether the registry asks for no credentials.
+    fn is_open(&self) -> bool;
+}
+
+#[derive(Clone)]
+pub(crate) struct Reply {
+    status: StatusCode,
+    media_type: &'static str,
+    allow: Option<String>,
+    link: Option<String>,
+    state: Option<StateHeaders>,
+    stamp: Option<SettingStamp>,
+    /// Seconds; 0 for none.
+    max_age: u32,
+    /// Whether no cache may keep it.
+    is_unkept: bool,
+    /// Whether it has no `ETag`.
+    is_secret: bool,
+    delay: Option<Delay>,
+    body: Bytes,
+}
+
+impl Reply {
+    /// A success with status 200.
+    pub(crate) fn ok(media_type: &'static str, body: Bytes) -> Self {
+        Self::success(StatusCode::OK, media_type, body)
+    }
+
+    /// A success.
+    pub(crate) fn success(status: StatusCode, media_type: &'static str, body: Bytes) -> Self {
+        Self {
+            status,
+            media_type,
+            allow: None,
+            link: None,
+            state: None,
+            stamp: None,
+            max_age: 0,
+            is_unkept: false,
+            is_secret: false,
+            delay: None,
+            body,
+        }
+    }
+
+    /// The answer to OPTIONS.
+    pub(crate) fn options(parts: &Parts, allow: String) -> Self {
+        Self::ok(negotiated(&parts.headers), Bytes::new()).allow(allow)
+    }
+
+    /// The answer to the question of a browser whether it may send a request. Its headers have the answer.
+    pub(crate) fn preflight(parts: &Parts) -> Self {
+        Self::ok(negotiated(&parts.headers), Bytes::new())
+    }
+
+    /// An error. The detail that the client must not see goes to the log.
+    pub(crate) fn error(parts: &Parts, refusal: Refusal) -> Self {
+        if let Some(detail) = &refusal.detail {
+            let request_id = request_id::of(&parts.headers);
+            let request_id = String::from_utf8_lossy(request_id.as_bytes());
+            let path = path::for_log(parts);
+            tracing::error!(%request_id, method = %parts.method, path, answer = refusal.message, detail, "failed");
+        }
+        let (status, body) = refusal.into_parts();
+        Self::of_body(parts, status, &body)
+    }
+
+    /// An error outside the table of `error`.
+    pub(crate) fn plain_error(parts: &Parts, status: StatusCode, message: &str) -> Self {
+        Self::of_body(parts, status, &ErrorBody { error_code: status.as_u16(), message: message.to_owned() })
+    }
+
+    fn of_body(parts: &Parts, status: StatusCode, body: &ErrorBody) -> Self {
+        // A number and a string always serialise.
+        let body = serde_json::to_vec(body).unwrap_or_default();
+        Self::success(status, negotiated(&parts.headers), body.into())
+    }
+
+    /// The length of the body in bytes.
+    pub(crate) fn len(&self) -> usize {
+        self.body.len()
+    }
+
+    pub(crate) fn allow(self, methods: String) -> Self {
+        Self { allow: Some(methods), ..self }
+    }
+
+    pub(crate) fn link(self, link: Option<String>) -> Self {
+        Self { link, ..self }
+    }
+
+    pub(crate) fn state(self, state: Option<StateHeaders>) -> Self {
+        Self { state, ..self }
+    }
+
+    pub(crate) fn stamp(self, stamp: Option<SettingStamp>) -> Self {
+        Self { stamp, ..self }
+    }
+
+    pub(crate) fn max_age(self, seconds: u32) -> Self {
+        Self { max_age: seconds, ..self }
+    }
+
+    pub(crate) fn unkept(self, is_unkept: bool) -> Self {
+        Self { is_unkept, ..self }
+    }
+
+    pub(crate) fn secret(self, is_secret: bool) -> Self {
+        Self { is_secret, ..self }
+    }
+
+    pub(crate) fn delay(self, delay: Option<Delay>) -> Self {
+        Self { delay, ..self }
+    }
+
+    pub(crate) fn media_type(self, media_type: &'static str) -> Self {
+        Self { media_type, ..self }
+    }
+
+    /// Returns the answer that is sent, within the [`AnswerLimit`] of the request if it has one.
+    pub(crate) fn finish(self, parts: &Parts, options: &impl ReplyOptions) -> Response<Bytes> {
+        let response = match parts.extensions.get::<AnswerLimit>() {
+            Some(limit) => limit.response(&self, parts, options),
+            None => self.response(parts, options),
+        };
+        tracing::debug!(method = %parts.method, path = path::for_log(parts), status = response.status().as_u16(), "answered");
+        response
+    }
+
+    /// Adds the headers, compresses the body if the client asks for it, and leaves an answer to HEAD without a body. The
+    /// operator's headers come first, so that they replace none of the server's own.
+    pub(crate) fn response(mut self, parts: &Parts, options: &impl ReplyOptions) -> Response<Bytes> {
+        let mut headers = HeaderMap::with_capacity(6);
+        options.response_headers().write(&mut headers, SystemTime::now());
+        if self.status != StatusCode::NO_CONTENT {
+            headers.insert(CONTENT_TYPE, HeaderValue::from_static(self.media_type));
+        }
+        headers.insert(request_id::NAME, request_id::of(&parts.headers));
+        if let Some(allow) = self.allow.and_then(|allow| HeaderValue::try_from(allow).ok()) {
+            headers.insert(ALLOW, allow);
+        }
+        if let Some(link) = self.link.and_then(|link| HeaderValue::try_from(link).ok()) {
+            add(&mut headers, LINK, link);
+        }
+        if let Some(state) = self.state {
+            state.write(&mut headers);
+        }
+        if self.status == StatusCode::UNAUTHORIZED {
+            headers.insert(
+                WWW_AUTHENTICATE,
+                HeaderValue::from_static(r#"Basic realm="registrar", Bearer realm="registrar""#),
+            );
+        }
+        // A cache may keep a 404 unasked, and in a closed registry that depends on the caller.
+        if self.is_unkept || (self.status == StatusCode::NOT_FOUND && !options.is_open()) {
+            headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+        }
+        let mut body = self.body;
+        options.allowed_origins().write(parts, &mut headers);
+        let is_cacheable =
+            !self.is_secret && self.status == StatusCode::OK && matches!(parts.method, Method::GET | Method::HEAD);
+        if options.gzip() && body.len() >= encoding::MIN_BYTES {
+            if !is_cacheable {
+                add(&mut headers, VARY, HeaderValue::from_static("accept-encoding"));
+            }
+            let wanted = encoding::accepts_gzip(&parts.headers);
+            if let Some(compressed) = wanted.then(|| encoding::gzip(&body)).flatten() {
+                headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+                body = compressed;
+            }
+        }
+        if is_cacheable {
+            let seed = self.state.map(StateHeaders::seed);
+            caching::describe(&parts.headers, &body, seed, self.max_age, options.is_open(), &mut headers);
+            if let Some(stamp) = self.stamp {
+                caching::add_stamp(&mut headers, stamp);
+                web_pages::expose_tag(&mut headers);
+            }
+        }
+        if is_cacheable && caching::is_known(&parts.headers, &headers) {
+            (self.status, body) = (StatusCode::NOT_MODIFIED, Bytes::new());
+            headers.remove(CONTENT_TYPE);
+            headers.remove(CONTENT_ENCODING);
+        } else if parts.method == Method::HEAD {
+            headers.insert(CONTENT_LENGTH, HeaderValue::from(body.len()));
+            body = Bytes::new();
+        }
+        let mut response = Response::new(body);
+        *response.status_mut() = self.status;
+        *response.headers_mut() = headers;
+        if let Some(delay) = self.delay {
+            response.extensions_mut().insert(delay);
+        }
+        response
+    }
+}
+
+/// The type of an error, which is sent even if the client accepts no type of answers.
+fn negotiated(headers: &HeaderMap) -> &'static str {
+    media_type::negotiate(headers).unwrap_or(media_type::PREFERRED)
+}

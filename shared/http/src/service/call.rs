@@ -1,0 +1,215 @@
+//! The input of a handler and its answer.
+
+use super::route::Route;
+use super::router::Router;
+use crate::HttpOptions;
+use crate::gate::{Caller, Gate, sealing};
+use crate::protocol::answer_limit::AnswerRoom;
+use crate::protocol::context_prefix::ContextPrefix;
+use crate::protocol::cursor;
+use crate::protocol::failure::Failure;
+use crate::protocol::in_flight::InFlight;
+use crate::protocol::pagination::{Limits, Page};
+use crate::protocol::parameters::SUBJECT;
+use crate::protocol::path::Params;
+use crate::protocol::query::Query;
+use crate::protocol::read::{Body, Mismatch, parse};
+use crate::protocol::refusal::Refusal;
+use crate::protocol::state_headers::StateHeaders;
+use bytes::Bytes;
+use futures_util::lock::Mutex;
+use registrar_api::to_json;
+use registrar_formats::json_extent;
+use registrar_formats::json_text::Value;
+use registrar_model::{DatedState, Subject, Version, VersionSpec};
+use registrar_registry::{Paged, Registry, RegistryError, SettingStamp, Window};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::sync::Arc;
+
+/// When the table was probed last, in milliseconds, and whether it answered. Strangers cause one read a second at most.
+pub(crate) type Readiness = Mutex<Option<(u64, bool)>>;
+
+/// What the service knows of the features, which are built on it.
+pub(crate) struct Endpoints {
+    pub(crate) router: Router,
+    /// The error answer for a failure, given the route if it was found, and [`HttpOptions::legacy_conflict_code`].
+    pub(crate) refusal: fn(Failure, Option<&Route>, bool) -> Refusal,
+    /// Returns a registry whose writes keep to a room.
+    pub(crate) keep_to: fn(AnswerRoom, Registry) -> Registry,
+}
+
+/// The parts that all requests of a service share.
+pub(crate) struct Shared {
+    pub(crate) registry: Registry,
+    pub(crate) options: HttpOptions,
+    pub(crate) endpoints: &'static Endpoints,
+    /// The bytes of the bodies and answers of all requests.
+    pub(crate) in_flight: InFlight,
+    /// `None` if the registry is open.
+    pub(crate) gate: Option<Gate>,
+    pub(crate) readiness: Readiness,
+}
+
+/// One request for one route.
+pub(crate) struct Call {
+    pub(crate) shared: Arc<Shared>,
+    /// The registry for this request.
+    pub(crate) registry: Registry,
+    /// `None` unless the route writes and the transport limits answers. `registry` keeps to it.
+    pub(crate) room: Option<AnswerRoom>,
+    /// `None` if the registry is open, or the route is public.
+    pub(crate) caller: Option<Caller>,
+    pub(crate) params: Params,
+    pub(crate) query: Query,
+    pub(crate) body: Bytes,
+}
+
+impl Call {
+    pub(crate) fn registry(&self) -> &Registry {
+        &self.registry
+    }
+
+    /// The same request for `subject`, which the requested subject is an alias of. A request by id names its subject in the
+    /// query.
+    pub(crate) fn at(mut self, subject: &Subject) -> Self {
+        self.registry = self.registry.without_aliases();
+        match self.params.iter_mut().find(|(name, _)| *name == "subject") {
+            Some((_, name)) => *name = subject.to_string(),
+            None => self.query.set(&SUBJECT, subject.to_string()),
+        }
+        self
+    }
+
+    pub(crate) fn options(&self) -> &HttpOptions {
+        &self.shared.options
+    }
+
+    /// The error answer for a failure that is part of a success, as in a batch or a dry run.
+    pub(crate) fn refusal(&self, failure: Failure) -> Refusal {
+        (self.shared.endpoints.refusal)(failure, None, self.options().legacy_conflict_code)
+    }
+
+    /// A path parameter, by its name in the pattern of the route.
+    pub(crate) fn param(&self, name: &str) -> &str {
+        self.params.iter().find(|(key, _)| *key == name).map_or("", |(_, value)| value)
+    }
+
+    pub(crate) fn subject(&self) -> Subject {
+        Subject::parse(self.param("subject"))
+    }
+
+    /// The subject of a setting; `None` at the top level, whose path has no subject.
+    pub(crate) fn scope(&self) -> Option<Subject> {
+        self.params.iter().find(|(key, _)| *key == "subject").map(|(_, value)| Subject::parse(value))
+    }
+
+    /// Puts the subjects of a body that name no context into that of the request. An empty one stays, and is refused later.
+    pub(crate) fn qualify<'a>(&self, subjects: impl IntoIterator<Item = &'a mut String>) -> Result<(), Failure> {
+        if let Some(context) = ContextPrefix::of_query(&self.query).map_err(|bad| Failure::BadRequest(bad.message()))? {
+            subjects.into_iter().filter(|subject| !subject.is_empty()).for_each(|subject| context.qualify(subject));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn version(&self) -> Result<VersionSpec, Failure> {
+        let text = self.param("version");
+        VersionSpec::parse(text).ok_or_else(|| RegistryError::InvalidVersion(text.to_owned()).into())
+    }
+
+    /// The id as a number of 32 bits. A negative number is read as well: no schema has such an id.
+    pub(crate) fn id(&self) -> Result<i32, Failure> {
+        self.param("id").parse().map_err(|_| Failure::NotFound)
+    }
+
+    pub(crate) fn page(&self, limits: Limits) -> Result<Page, Failure> {
+        Page::read(&self.query, limits)
+    }
+
+    /// As [`Call::page`], for a list that also takes a cursor.
+    pub(crate) fn window(&self, limits: Limits) -> Result<Window, Failure> {
+        let Page { offset, limit } = self.page(limits)?;
+        Ok(Window { after: cursor::read(&self.query, sealing(self.caller.as_ref()), cursor::parse)?, offset, limit })
+    }
+
+    /// Reads the body. The message about a missing body calls it `argument`.
+    pub(crate) fn read<T, E: Into<Failure>>(
+        &self,
+        argument: &'static str,
+        read: impl FnOnce(Value<'_>) -> Result<T, E>,
+    ) -> Result<T, Failure> {
+        self.check_extent()?;
+        match parse(&self.body).map_err(|Mismatch(message)| Failure::BadRequest(message))? {
+            Body::Missing => Err(Failure::MissingBody(argument)),
+            Body::Present(json) => read(json.root()).map_err(Into::into),
+        }
+    }
+
+    /// Reads the body of a call of our own, by the plain rules of JSON.
+    pub(crate) fn read_own<T: DeserializeOwned>(&self, argument: &'static str) -> Result<T, Failure> {
+        self.read(argument, |_| {
+            serde_json::from_slice(&self.body).map_err(|error| Failure::BadRequest(error.to_string()))
+        })
+    }
+
+    /// The time in milliseconds since the epoch.
+    pub(crate) fn now(&self) -> u64 {
+        self.registry.store().runtime().now_millis()
+    }
+
+    /// Checks nesting and number of values before the body is parsed: its tree takes many times the memory of its text.
+    fn check_extent(&self) -> Result<(), Failure> {
+        let (nesting, values) = (self.options().max_nesting, self.options().max_values);
+        if self.body.len() <= nesting.min(values) {
+            return Ok(());
+        }
+        let extent = json_extent(&self.body);
+        if extent.nesting > nesting {
+            return Err(Failure::BodyTooDeep(nesting));
+        }
+        if extent.values > values { Err(Failure::BodyTooFull(values)) } else { Ok(()) }
+    }
+}
+
+/// A success, or the reason of a failure.
+pub(crate) type Answer = Result<Answered, Failure>;
+
+/// A success.
+pub(crate) struct Answered {
+    pub(crate) body: Bytes,
+    /// Where a list goes on.
+    pub(crate) next: Option<String>,
+    /// The version that the answer is about, unless it is enabled.
+    pub(crate) state: Option<StateHeaders>,
+    /// The setting that the answer is about, as it is stored.
+    pub(crate) stamp: Option<SettingStamp>,
+}
+
+impl Answered {
+    pub(crate) fn with(body: impl Into<Bytes>) -> Self {
+        Self { body: body.into(), next: None, state: None, stamp: None }
+    }
+
+    /// The same answer with an `ETag` that a conditional write can name.
+    pub(crate) fn stamped(self, stamp: SettingStamp) -> Self {
+        Self { stamp: Some(stamp), ..self }
+    }
+
+    /// The same answer with the headers that tell the state of its version.
+    pub(crate) fn about(self, version: Version, state: DatedState) -> Self {
+        Self { state: StateHeaders::of(version, state), ..self }
+    }
+}
+
+/// A page of a list, each entry as `shown` makes it.
+pub(crate) fn json_page<'a, T, S: Serialize>(page: &'a Paged<T>, shown: impl Fn(&'a T) -> S) -> Answer {
+    Ok(Answered {
+        next: page.next.as_ref().map(cursor::position),
+        ..json(&page.items.iter().map(shown).collect::<Vec<_>>())?
+    })
+}
+
+/// A JSON answer.
+pub(crate) fn json(body: &impl Serialize) -> Answer {
+    to_json(body).map(Answered::with).map_err(|error| Failure::Internal(error.to_string()))
+}

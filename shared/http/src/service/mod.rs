@@ -1,0 +1,400 @@
+//! One request from raw bytes to raw bytes: everything around the handler.
+
+mod body;
+pub(crate) mod call;
+mod for_web_ui;
+pub(crate) mod options;
+pub(crate) mod route;
+pub(crate) mod router;
+pub(crate) mod rule;
+mod time_limit;
+pub(crate) mod web_ui;
+
+use crate::gate::{Caller, Gate, sealing};
+use crate::protocol::answer_limit::AnswerRoom;
+use crate::protocol::context_prefix::ContextPrefix;
+use crate::protocol::failure::Failure;
+use crate::protocol::in_flight::{Hold, InFlight};
+use crate::protocol::path::Params;
+use crate::protocol::query::Query;
+use crate::protocol::random::random;
+use crate::protocol::refusal::Refusal;
+use crate::protocol::reply::Reply;
+use crate::protocol::{caching, context_prefix, cursor, media_type, path, request_id};
+use crate::telemetry::Watch;
+use crate::{Access, HttpOptions, Visitor};
+use bytes::{Buf, Bytes};
+use call::{Answered, Call, Endpoints, Readiness, Shared};
+use futures_util::FutureExt;
+use http::request::Parts;
+use http::{HeaderMap, Method, Request, Response, StatusCode};
+use http_body_util::BodyExt;
+use registrar_registry::{LIGHT_BYTES, Registry, RegistryError};
+use registrar_store::{Deadline, TimeLimit};
+use route::Route;
+use rule::Rule;
+use std::any::Any;
+use std::convert::Infallible;
+use std::panic::AssertUnwindSafe;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+/// The registry as an HTTP service. Cheap to clone; answers every request, and every error as JSON.
+#[derive(Clone)]
+pub struct HttpService {
+    pub(crate) shared: Arc<Shared>,
+}
+
+impl tower::Service<Request<Bytes>> for HttpService {
+    type Response = Response<Bytes>;
+    type Error = Infallible;
+    type Future = Pin<Box<dyn Future<Output = Result<Self::Response, Infallible>> + Send>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, request: Request<Bytes>) -> Self::Future {
+        let service = self.clone();
+        Box::pin(async move { Ok(service.answer(request).await) })
+    }
+}
+
+impl HttpService {
+    pub(crate) fn new(registry: Registry, options: HttpOptions, endpoints: &'static Endpoints) -> Self {
+        let in_flight = InFlight::new(options.max_bytes_in_flight);
+        let gate = (!options.gate.is_open())
+            .then(|| Gate::new(&options.gate, options.access == Access::All && !options.replica));
+        Self {
+            shared: Arc::new(Shared { registry, options, endpoints, in_flight, gate, readiness: Readiness::default() }),
+        }
+    }
+
+    /// Call this at the start of a process. It gives a closed registry its first epoch, if the process may write. Requests are
+    /// judged correctly without it, so a failure is only logged.
+    pub async fn prepare(&self) {
+        let Shared { options, registry, gate, .. } = &*self.shared;
+        if options.gate.only_reports() {
+            tracing::warn!("access is report-only: everybody may read and change schemas, also without credentials");
+        }
+        let begin = async { Ok::<_, Failure>(registry.for_request(&self.deadline()).begin_policy(random()?).await?) };
+        if gate.is_some()
+            && options.access == Access::All
+            && !options.replica
+            && !options.has_only_pages()
+            && let Err(error) = begin.await
+        {
+            tracing::warn!(?error, "the first epoch of the policy was not written");
+        }
+    }
+
+    /// Answers one request, within the time that the options give it. A panic below is a 500 and a line in the log.
+    pub async fn answer(&self, request: Request<Bytes>) -> Response<Bytes> {
+        self.answer_watched(request, &self.deadline()).await
+    }
+
+    /// As [`HttpService::answer`], with another limit of time for calls of the table. Computing has limits of its own.
+    pub async fn answer_in_time(&self, request: Request<Bytes>, limit: TimeLimit) -> Response<Bytes> {
+        self.answer_watched(request, &Deadline::new(limit)).await
+    }
+
+    fn deadline(&self) -> Deadline {
+        Deadline::new(TimeLimit::Within(Duration::from_secs(self.shared.options.request_seconds)))
+    }
+
+    pub(crate) fn watch(&self, method: &Method, headers: &HeaderMap) -> Watch<'_> {
+        self.shared.options.telemetry.watch(self.shared.registry.store().runtime(), method, headers)
+    }
+
+    async fn answer_watched(&self, request: Request<Bytes>, deadline: &Deadline) -> Response<Bytes> {
+        let watch = self.watch(request.method(), request.headers());
+        watch.end(self.answer_by(request, deadline, &watch).await)
+    }
+
+    async fn answer_by(&self, request: Request<Bytes>, deadline: &Deadline, watch: &Watch<'_>) -> Response<Bytes> {
+        let (mut parts, body) = request.into_parts();
+        let request_id = request_id::of(&parts.headers);
+        parts.headers.insert(request_id::NAME, request_id);
+        self.shared.registry.admit(body.len()).await;
+        if let Some(visit) = self.visit(&parts, deadline) {
+            watch.mark_page();
+            return Box::pin(visit.answer(body)).await;
+        }
+        let registry = self.shared.registry.for_request(deadline);
+        let outcome = AssertUnwindSafe(self.reply(&parts, body, registry, watch)).catch_unwind().await;
+        let reply = outcome.unwrap_or_else(|panic| Reply::error(&parts, Refusal::internal(&panic_text(&*panic))));
+        // Compression takes longer than most handlers.
+        self.shared.registry.admit(reply.len()).await;
+        reply.finish(&parts, &self.shared.options)
+    }
+
+    /// Reads a body that arrives in pieces. A body is refused at once if its announced or its real length is over the
+    /// limit, and when `deadline` ends if it is not complete. The error is the answer; the client may go on sending until
+    /// `linger` ends, and then gets the answer.
+    pub async fn receive<B>(
+        &self,
+        request: Request<B>,
+        deadline: impl Future<Output = ()>,
+        linger: impl AsyncFnOnce(),
+    ) -> Result<Received, Response<Bytes>>
+    where
+        B: BodyExt,
+        B::Data: Buf,
+    {
+        let Shared { options, in_flight, gate, .. } = &*self.shared;
+        let (parts, body) = request.into_parts();
+        let refusal =
+            match gate.as_ref().filter(|_| body.size_hint().upper().is_none_or(|bytes| bytes > body::AT_ONCE as u64)) {
+                Some(gate) => Box::pin(self.knock(gate, &parts)).await.err(),
+                None => None,
+            };
+        let mut hold = in_flight.hold();
+        let request = Request::from_parts(parts.clone(), body);
+        match body::read(request, refusal, options, &mut hold, deadline, linger).await {
+            Ok(body) => Ok(Received { parts: Arc::new(parts), body, hold, deadline: self.deadline() }),
+            Err(failure) => Err(self.watch(&parts.method, &parts.headers).end(self.turn_away(&parts, failure))),
+        }
+    }
+
+    async fn knock(&self, gate: &Gate, parts: &Parts) -> Result<(), Failure> {
+        let deadline = self.deadline();
+        let knock = async {
+            match self.visit(parts, &deadline) {
+                Some(visit) => visit.knock(gate).await,
+                None => gate.knock(parts, &self.shared.registry.store().for_request(&deadline)).await,
+            }
+        };
+        self.unless_overdue(&deadline, knock).await?
+    }
+
+    /// The answer to a request that is not read, or whose answer is not sent.
+    fn turn_away(&self, parts: &Parts, failure: Failure) -> Response<Bytes> {
+        match self.visit(parts, &self.deadline()) {
+            Some(visit) => visit.refuse(failure),
+            None => self.refuse(parts, failure, None).finish(parts, &self.shared.options),
+        }
+    }
+
+    /// Copies a request that only reads, with the same deadline, so that it can be restarted at any time; `None` for a request
+    /// that writes.
+    pub fn again(&self, received: &Received) -> Option<Received> {
+        let reads = matches!(received.parts.method, Method::GET | Method::HEAD) && !received.has_body();
+        let (hold, deadline) = (self.shared.in_flight.hold(), received.deadline.clone());
+        reads.then(|| Received { parts: Arc::clone(&received.parts), body: Bytes::new(), hold, deadline })
+    }
+
+    /// Answers a received request. A long answer counts as held until its last byte is sent.
+    pub async fn answer_received(&self, received: Received) -> Response<Bytes> {
+        let Received { parts, body, hold, deadline } = received;
+        let watch = self.watch(&parts.method, &parts.headers);
+        let answer = self.answer_by(Request::from_parts(Parts::clone(&parts), body), &deadline, &watch).await;
+        drop(hold);
+        if answer.body().len() <= LIGHT_BYTES {
+            return watch.end(answer);
+        }
+        let Shared { options, in_flight, .. } = &*self.shared;
+        if let Some(kept) = in_flight.keep(answer.body().clone()) {
+            return watch.end(answer.map(|_| kept));
+        }
+        let failure = Failure::TooManyRequests(options.max_bytes_in_flight);
+        watch.end(self.turn_away(&parts, failure))
+    }
+
+    /// Answers a request for a route, of a client or of a page.
+    pub(crate) async fn reply(&self, parts: &Parts, body: Bytes, registry: Registry, watch: &Watch<'_>) -> Reply {
+        let options = &self.shared.options;
+        if options.has_only_pages() && parts.extensions.get::<Visitor>().is_none() {
+            return self.refuse(parts, Failure::NotFound, None);
+        }
+        if body.len() > options.max_body_bytes {
+            return self.refuse(parts, Failure::BodyTooLarge(options.max_body_bytes), None);
+        }
+        if let Err(failure) = options.allowed_origins.check(parts) {
+            return self.refuse(parts, failure, None);
+        }
+        if options.allowed_origins.is_preflight(parts) {
+            return Reply::preflight(parts);
+        }
+        let routed = self.routed(parts);
+        let route = routed.as_ref().ok().map(|routed| routed.route);
+        if let Ok(routed) = &routed {
+            watch.routed(routed.route.about.id, routed.route.pattern, &routed.params);
+        }
+        let answer = |registry, caller: Option<Caller>| {
+            watch.called_by(caller.as_ref());
+            let (routed, body) = (&routed, &body);
+            async move {
+                match routed {
+                    Ok(routed) => self.run(routed, parts, body, registry, caller).await,
+                    Err(reply) => Ok(Reply::clone(reply)),
+                }
+            }
+        };
+        // A stranger does not learn which paths exist.
+        let outcome =
+            match self.shared.gate.as_ref().filter(|_| route.is_none_or(|route| route.about.rule != Rule::Public)) {
+                Some(gate) => {
+                    Box::pin(gate.pass(parts, &registry, |registry, caller| answer(registry, Some(caller)))).await
+                }
+                None => answer(registry, None).await,
+            };
+        outcome.unwrap_or_else(|failure| self.refuse(parts, failure, route))
+    }
+
+    /// Finds the route. The error is the answer to a request that has none.
+    fn routed(&self, parts: &Parts) -> Result<Routed, Box<Reply>> {
+        let options = &self.shared.options;
+        let refuse = |failure| self.refuse(parts, failure, None);
+        let target = self.target(parts).map_err(refuse)?;
+        let found = self.shared.endpoints.router.find(&target.segments).ok_or_else(|| refuse(Failure::NotFound))?;
+        // `Allow` is the same from every function, except for a write sent to the function that reads.
+        let anywhere = found.route(&parts.method, Access::All);
+        let allow = || found.allow(if anywhere.is_some() { options.access } else { Access::All });
+        if parts.method == Method::OPTIONS {
+            return Err(Reply::options(parts, allow()).into());
+        }
+        if options.replica && anywhere.is_some_and(|route| route.writes) {
+            return Err(refuse(Failure::Replica).into());
+        }
+        let route = found
+            .route(&parts.method, options.access)
+            .ok_or_else(|| refuse(Failure::MethodNotAllowed).allow(allow()))?;
+        Ok(Routed { route, params: found.params, target })
+    }
+
+    /// The path without base path and context.
+    fn target(&self, parts: &Parts) -> Result<RequestTarget, Failure> {
+        let path = path::strip_base(parts.uri.path(), &self.shared.options.base_path).ok_or(Failure::NotFound)?;
+        let segments = path::segments(path)
+            .map_err(|segment| Failure::BadRequest(format!("Path segment '{segment}' is not percent-encoded UTF-8")))?;
+        let (segments, context) =
+            context_prefix::rewrite(segments).map_err(|bad| Failure::BadRequest(bad.message()))?;
+        Ok(RequestTarget { segments, context })
+    }
+
+    async fn run(
+        &self,
+        routed: &Routed,
+        parts: &Parts,
+        body: &Bytes,
+        mut registry: Registry,
+        caller: Option<Caller>,
+    ) -> Result<Reply, Failure> {
+        let route = routed.route;
+        let takes_body = matches!(route.method, Method::POST | Method::PUT);
+        if takes_body && !body.is_empty() && !media_type::is_read(&parts.headers) {
+            return Err(Failure::UnsupportedMediaType);
+        }
+        let media_type = media_type::negotiate(&parts.headers).ok_or(Failure::NotAcceptable)?;
+        if route.writes {
+            registry = self.shared.options.audit.authored(registry, route.about.id, caller.as_ref(), &parts.headers);
+        }
+        if route.is_conditional {
+            registry = registry.with_precondition(caching::precondition(&parts.headers));
+        }
+        let call = || self.call(routed, parts, body.clone(), registry.clone(), caller.clone());
+        let answer = match route.run(call()?).await {
+            Err(Failure::Registry(RegistryError::Aliased(subject))) => route.run(call()?.at(&subject)).await,
+            answer => answer,
+        };
+        let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
+        let Answered { body, next, state, stamp } = answer?;
+        // It has parsed before. The handler has seen it with the context of the path put in.
+        let sent =
+            || Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default().only(|name| route.takes(name));
+        let link = next.map(|next| cursor::link(sent(), sealing(caller.as_ref()), next)).transpose()?;
+        Ok(Reply::success(route.about.success.status, media_type, body)
+            .max_age(max_age)
+            .link(link)
+            .state(state)
+            .stamp(stamp)
+            .secret(route.is_secret)
+            .unkept(route.is_unkept))
+    }
+
+    /// The input of the handler.
+    fn call(
+        &self,
+        Routed { route, params, target }: &Routed,
+        parts: &Parts,
+        body: Bytes,
+        registry: Registry,
+        caller: Option<Caller>,
+    ) -> Result<Call, Failure> {
+        let undecodable = |pair| Failure::BadRequest(format!("Query parameter '{pair}' is not percent-encoded UTF-8"));
+        let mut query = Query::parse(parts.uri.query().unwrap_or_default()).map_err(undecodable)?;
+        if let Some(context) = &target.context {
+            context.rewrite_query(&parts.method, &target.segments, &mut query);
+        }
+        let query = query.only(|name| route.takes(name));
+        let room = if route.writes { AnswerRoom::of(parts, &self.shared.options)? } else { None };
+        let registry = if let Some(room) = room { (self.shared.endpoints.keep_to)(room, registry) } else { registry };
+        Ok(Call { shared: Arc::clone(&self.shared), registry, room, caller, params: params.clone(), query, body })
+    }
+
+    /// An error answer for a transport that cannot read its input as a request, or cannot send the answer.
+    /// `error_code` is the number of `status`; an answer to HEAD has no body.
+    pub fn error_response(
+        &self,
+        status: StatusCode,
+        message: &str,
+        method: &Method,
+        headers: &HeaderMap,
+    ) -> Response<Bytes> {
+        let mut request = Request::new(());
+        *request.method_mut() = method.clone();
+        *request.headers_mut() = headers.clone();
+        let (parts, ()) = request.into_parts();
+        let refusal = Reply::plain_error(&parts, status, message).finish(&parts, &self.shared.options);
+        self.watch(method, headers).end(refusal)
+    }
+
+    fn refusal(&self, failure: Failure, route: Option<&Route>) -> Refusal {
+        (self.shared.endpoints.refusal)(failure, route, self.shared.options.legacy_conflict_code)
+    }
+
+    pub(crate) fn refuse(&self, parts: &Parts, failure: Failure, route: Option<&Route>) -> Reply {
+        let unsupported = matches!(failure, Failure::UnsupportedMediaType);
+        let gate = self.shared.gate.as_ref().filter(|_| matches!(failure, Failure::Unauthenticated(_)));
+        let delay = gate.and_then(|gate| gate.delay(parts, self.shared.registry.store().runtime().now_millis()));
+        let reply = Reply::error(parts, self.refusal(failure, route)).delay(delay);
+        if unsupported { reply.media_type(media_type::of_unsupported(&parts.headers)) } else { reply }
+    }
+}
+
+/// A request with its whole body, which counts as held until it is answered.
+#[derive(Debug)]
+pub struct Received {
+    parts: Arc<Parts>,
+    body: Bytes,
+    hold: Hold,
+    deadline: Deadline,
+}
+
+impl Received {
+    /// Whether the request has a body.
+    pub fn has_body(&self) -> bool {
+        !self.body.is_empty()
+    }
+}
+
+/// A request that has a route.
+struct Routed {
+    route: &'static Route,
+    params: Params,
+    target: RequestTarget,
+}
+
+/// The path of a request after the rewriting of a context in front.
+struct RequestTarget {
+    segments: Vec<String>,
+    context: Option<ContextPrefix>,
+}
+
+fn panic_text(panic: &(dyn Any + Send)) -> String {
+    let text = panic.downcast_ref::<&str>().map(ToString::to_string);
+    let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
+    format!("panic: {}", text.unwrap_or_else(|| "no message".to_owned()))
+}

@@ -1,0 +1,204 @@
+//! Options of the HTTP layer.
+
+use crate::audit::AuditOptions;
+use crate::protocol::pagination::Limits;
+use crate::protocol::reply::ReplyOptions;
+use crate::{AllowedOrigins, CodecOptions, GateOptions, PageOptions, ResponseHeaders, Telemetry};
+use registrar_settings::{Values, declared};
+
+/// Which routes a service offers.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Access {
+    /// All of them.
+    #[default]
+    All,
+    /// Routes that never write. The others are answered with 405.
+    ReadsOnly,
+}
+
+/// Options of the HTTP layer, fixed for the life of a process.
+#[derive(Clone, Debug)]
+pub struct HttpOptions {
+    /// The settings that have no field here. One has a field only if it is read often, or if tests set it.
+    pub values: Values,
+    /// Which routes are offered.
+    pub access: Access,
+    /// Who may do what.
+    pub gate: GateOptions,
+    /// The record of changes.
+    pub audit: AuditOptions,
+    /// The log of requests, and traces.
+    pub telemetry: Telemetry,
+    /// Whether the table is a replica of another region's. Then every write is refused.
+    pub replica: bool,
+    /// Prefix in front of every path: empty, or with a slash in front and without one at the end.
+    pub base_path: String,
+    /// Longest request body in bytes; a longer one is 413.
+    pub max_body_bytes: usize,
+    /// How deeply the JSON of a body may nest; deeper is 400.
+    pub max_nesting: usize,
+    /// Most values of a body, as [`registrar_formats::Extent`] counts; more are 413.
+    pub max_values: usize,
+    /// How many seconds a request may wait for the table, and as many again after each of its commits; longer is 50002 or
+    /// 50001. A function takes the time that Lambda leaves it instead.
+    pub request_seconds: u64,
+    /// How many seconds a request of `serve` may take beyond `request_seconds`, to compute and to wait for a thread. Both together
+    /// are its limit by the wall clock, which begins again with each commit; longer is 503.
+    pub work_seconds: u64,
+    /// How many seconds a body may take to arrive; longer is 408. Only `serve` reads bodies in pieces.
+    pub body_seconds: u64,
+    /// Most bytes of bodies and answers that a server holds at a time, all requests together; more are 429.
+    pub max_bytes_in_flight: usize,
+    /// Limits of connections, for `serve`.
+    pub transport: Transport,
+    /// Whether answers are compressed for clients that ask.
+    pub gzip: bool,
+    /// The routes that encode, decode and infer.
+    pub codecs: CodecOptions,
+    /// The pages for people.
+    pub pages: PageOptions,
+    /// The `max-age` of the text of a schema id, in seconds; 0 for none.
+    pub schema_max_age: u32,
+    /// Headers that every answer has besides its own.
+    pub response_headers: ResponseHeaders,
+    /// The other origins whose web pages may call the registry.
+    pub allowed_origins: AllowedOrigins,
+    /// Answer an incompatible schema with `error_code` 409, as servers before 8.0.4 do, instead of 40901.
+    pub legacy_conflict_code: bool,
+    /// Page sizes of lists of schemas and of referrers.
+    pub schema_limits: Limits,
+    /// Page sizes of lists of subjects.
+    pub subject_limits: Limits,
+    /// Page sizes of lists of versions.
+    pub version_limits: Limits,
+    /// Page sizes of the list of contexts.
+    pub context_limits: Limits,
+    /// `schema-registry-cluster` of the cluster id.
+    pub registry_cluster_id: String,
+    /// `kafka-cluster` of the cluster id.
+    pub kafka_cluster_id: String,
+    /// The attributes in `GET /v1/metadata/deployment`.
+    pub deployment: Vec<String>,
+    /// The server's version.
+    pub version: String,
+    /// The commit it was built from, or `Unknown`.
+    pub commit_id: String,
+}
+
+impl Default for HttpOptions {
+    fn default() -> Self {
+        Self::new(&Values::default())
+    }
+}
+
+impl HttpOptions {
+    /// Takes the settings that cannot be invalid any more. [`crate::ServerSettings::read`] adds those that need a parser or a file.
+    pub(crate) fn new(values: &Values) -> Self {
+        let limits = |default, max| Limits { default: values.get(default), max: values.get(max) };
+        Self {
+            values: values.clone(),
+            access: Access::All,
+            gate: GateOptions::new(values),
+            audit: AuditOptions::new(values),
+            telemetry: Telemetry::default(),
+            replica: values.get(&declared::REGISTRAR_REPLICA),
+            base_path: values.get(&declared::REGISTRAR_BASE_PATH),
+            max_body_bytes: values.get(&declared::REGISTRAR_MAX_BODY_BYTES),
+            max_nesting: values.get(&declared::REGISTRAR_MAX_NESTING),
+            max_values: values.get(&declared::REGISTRAR_MAX_VALUES),
+            request_seconds: values.get(&declared::REGISTRAR_REQUEST_SECONDS),
+            work_seconds: values.get(&declared::REGISTRAR_WORK_SECONDS),
+            body_seconds: values.get(&declared::REGISTRAR_BODY_SECONDS),
+            max_bytes_in_flight: values.get(&declared::REGISTRAR_MAX_BYTES_IN_FLIGHT),
+            transport: Transport::new(values),
+            gzip: values.get(&declared::REGISTRAR_GZIP),
+            codecs: CodecOptions { is_on: values.get(&declared::REGISTRAR_CODECS), built_in: None },
+            pages: PageOptions::default(),
+            schema_max_age: values.get(&declared::REGISTRAR_SCHEMA_MAX_AGE_SECONDS),
+            response_headers: ResponseHeaders::default(),
+            allowed_origins: AllowedOrigins::default(),
+            legacy_conflict_code: values.get(&declared::REGISTRAR_LEGACY_CONFLICT_CODE),
+            schema_limits: limits(&declared::REGISTRAR_SCHEMA_DEFAULT_LIMIT, &declared::REGISTRAR_SCHEMA_MAX_LIMIT),
+            subject_limits: limits(&declared::REGISTRAR_SUBJECT_DEFAULT_LIMIT, &declared::REGISTRAR_SUBJECT_MAX_LIMIT),
+            version_limits: limits(&declared::REGISTRAR_VERSION_DEFAULT_LIMIT, &declared::REGISTRAR_VERSION_MAX_LIMIT),
+            context_limits: limits(&declared::REGISTRAR_CONTEXT_DEFAULT_LIMIT, &declared::REGISTRAR_CONTEXT_MAX_LIMIT),
+            registry_cluster_id: values.get(&declared::REGISTRAR_CLUSTER_ID),
+            kafka_cluster_id: values.get(&declared::REGISTRAR_KAFKA_CLUSTER_ID).unwrap_or_default(),
+            deployment: values.get(&declared::REGISTRAR_DEPLOYMENT),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            commit_id: commit_id(option_env!("REGISTRAR_COMMIT")),
+        }
+    }
+}
+
+/// The commit that the build was told. A build is not told from a source archive, which knows none.
+fn commit_id(told: Option<&str>) -> String {
+    told.filter(|commit| !commit.is_empty()).unwrap_or("Unknown").to_owned()
+}
+
+/// Limits of a server's connections. The functions do not use them: the gateway in front has its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Transport {
+    /// Most bytes of the first line and the headers of one request.
+    pub max_header_bytes: usize,
+    /// How many seconds the headers may take to arrive, and an idle connection is kept.
+    pub header_seconds: u64,
+    /// How many seconds a client may go without reading any byte of an answer.
+    pub write_seconds: u64,
+    /// Most connections; further ones wait.
+    pub max_connections: usize,
+    /// Most requests with bodies that are worked on at a time, and as many that wait for a thread of their own. Further requests
+    /// wait before their bodies are parsed.
+    pub max_running: usize,
+    /// How many requests may take long at a time, each on a thread of its own.
+    pub heavy_threads: usize,
+}
+
+impl Default for Transport {
+    fn default() -> Self {
+        Self::new(&Values::default())
+    }
+}
+
+impl Transport {
+    fn new(values: &Values) -> Self {
+        Self {
+            max_header_bytes: values.get(&declared::REGISTRAR_MAX_HEADER_BYTES),
+            header_seconds: values.get(&declared::REGISTRAR_HEADER_SECONDS),
+            write_seconds: values.get(&declared::REGISTRAR_WRITE_SECONDS),
+            max_connections: values.get(&declared::REGISTRAR_MAX_CONNECTIONS),
+            max_running: values.get(&declared::REGISTRAR_MAX_RUNNING),
+            heavy_threads: values.get(&declared::REGISTRAR_HEAVY_THREADS),
+        }
+    }
+}
+
+impl ReplyOptions for HttpOptions {
+    fn response_headers(&self) -> &ResponseHeaders {
+        &self.response_headers
+    }
+
+    fn allowed_origins(&self) -> &AllowedOrigins {
+        &self.allowed_origins
+    }
+
+    fn gzip(&self) -> bool {
+        self.gzip
+    }
+
+    fn is_open(&self) -> bool {
+        self.gate.is_open()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_build_without_a_commit_says_so() {
+        for (told, expected) in [(Some("0a1b"), "0a1b"), (Some(""), "Unknown"), (None, "Unknown")] {
+            assert_eq!(commit_id(told), expected);
+        }
+    }
+}

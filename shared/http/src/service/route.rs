@@ -1,0 +1,258 @@
+//! One call of the API: path, access, documentation, parameters and handler.
+
+use super::call::{Answer, Call};
+use super::rule::Rule;
+use crate::Access;
+use crate::protocol::parameters::Parameter;
+use crate::protocol::shape::{Shape, Type};
+use http::{Method, StatusCode};
+use registrar_api::ErrorCode;
+use std::pin::Pin;
+
+/// One method of one path. Each is declared beside its handler.
+#[expect(clippy::struct_excessive_bools, reason = "independent marks")]
+pub struct Route {
+    /// GET stands for HEAD, too.
+    pub method: Method,
+    /// Literal segments and `{named}` ones, each of which matches one segment that is not empty.
+    pub pattern: &'static str,
+    /// Whether the handler may write.
+    pub(crate) writes: bool,
+    /// The message of a time-out, where Confluent has one (rest-api.md §5, 50002).
+    pub(crate) timeout: Option<&'static str>,
+    /// Its names, and the answer of a success.
+    pub(crate) about: About,
+    /// Further sentences for the caller.
+    pub(crate) details: &'static str,
+    /// The query parameters. Others never reach the handler.
+    pub(crate) query: &'static [&'static Parameter],
+    pub(crate) body: Option<RequestBody>,
+    /// Its own errors, besides those that follow from its access and parameters.
+    pub(crate) errors: &'static [ErrorCode],
+    /// Whether it needs the table, which may fail.
+    pub(crate) uses_table: bool,
+    /// Whether a setting may give its answers a `max-age`.
+    pub(crate) may_age: bool,
+    /// Whether its answers are `no-store`.
+    pub(crate) is_unkept: bool,
+    /// Whether its answers have the headers of `state_headers`.
+    pub(crate) tells_state: bool,
+    /// Whether its answers may hold a key in clear.
+    pub(crate) is_secret: bool,
+    /// Whether it obeys `If-Match` and `If-None-Match`.
+    pub(crate) is_conditional: bool,
+    handler: &'static dyn Handler,
+}
+
+/// The description that every route has.
+pub(crate) struct About {
+    /// Unique; names the call in generated clients.
+    pub(crate) id: &'static str,
+    /// The right that it needs.
+    pub(crate) rule: Rule,
+    /// The heading in the document.
+    pub(crate) group: &'static str,
+    /// What it does, in a few words.
+    pub(crate) summary: &'static str,
+    /// The same, to follow "Error while".
+    pub(crate) activity: &'static str,
+    pub(crate) success: Success,
+}
+
+/// The body that a request must or may have.
+pub(crate) struct RequestBody {
+    pub(crate) shape: Shape,
+    pub(crate) required: bool,
+    /// JSON text.
+    pub(crate) example: &'static str,
+}
+
+/// The answer of a success.
+pub(crate) struct Success {
+    pub(crate) status: StatusCode,
+    pub(crate) content: Content,
+    pub(crate) meaning: &'static str,
+}
+
+/// The body of a success.
+pub(crate) enum Content {
+    /// No body.
+    Nothing,
+    /// The text of a schema as it is, under a JSON media type. Only Avro and JSON Schema make that JSON.
+    SchemaText,
+    /// JSON.
+    Json(Shape),
+}
+
+impl Success {
+    /// 200 with JSON.
+    pub(crate) const fn json(meaning: &'static str, shape: Shape) -> Self {
+        Self { status: StatusCode::OK, content: Content::Json(shape), meaning }
+    }
+
+    /// 200 with the text of a schema.
+    pub(crate) const fn schema_text() -> Self {
+        Self { status: StatusCode::OK, content: Content::SchemaText, meaning: "The schema text." }
+    }
+
+    /// 204 without a body.
+    pub(crate) const fn nothing(meaning: &'static str) -> Self {
+        Self { status: StatusCode::NO_CONTENT, content: Content::Nothing, meaning }
+    }
+
+    /// 207 with JSON: each part of the answer has a success or an error of its own.
+    pub(crate) const fn of_each(meaning: &'static str, shape: Shape) -> Self {
+        Self { status: StatusCode::MULTI_STATUS, content: Content::Json(shape), meaning }
+    }
+}
+
+impl Route {
+    pub(crate) const fn get(pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+        Self::new(Method::GET, pattern, handler, about)
+    }
+
+    /// A POST that only reads; see [`Route::writes`].
+    pub(crate) const fn post(pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+        Self::new(Method::POST, pattern, handler, about)
+    }
+
+    pub(crate) const fn put(pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+        Self::new(Method::PUT, pattern, handler, about).writes()
+    }
+
+    pub(crate) const fn delete(pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+        Self::new(Method::DELETE, pattern, handler, about).writes()
+    }
+
+    const fn new(method: Method, pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+        Self {
+            method,
+            pattern,
+            writes: false,
+            timeout: None,
+            about,
+            details: "",
+            query: &[],
+            body: None,
+            errors: &[],
+            uses_table: true,
+            may_age: false,
+            is_unkept: false,
+            tells_state: false,
+            is_secret: false,
+            is_conditional: false,
+            handler,
+        }
+    }
+
+    /// Marks a route that may write: a function that only reads refuses it.
+    pub(crate) const fn writes(mut self) -> Self {
+        self.writes = true;
+        self
+    }
+
+    pub(crate) const fn timeout(mut self, message: &'static str) -> Self {
+        self.timeout = Some(message);
+        self
+    }
+
+    pub(crate) const fn details(mut self, details: &'static str) -> Self {
+        self.details = details;
+        self
+    }
+
+    pub(crate) const fn query(mut self, query: &'static [&'static Parameter]) -> Self {
+        self.query = query;
+        self
+    }
+
+    /// With a body, which must not be missing.
+    pub(crate) const fn body(mut self, of: &'static Type, example: &'static str) -> Self {
+        self.body = Some(RequestBody { shape: Shape::Object(of), required: true, example });
+        self
+    }
+
+    /// As [`Route::body`], with the `NAME` of a type that answers have as well.
+    pub(crate) const fn named_body(mut self, name: &'static str, example: &'static str) -> Self {
+        self.body = Some(RequestBody { shape: Shape::Named(name), required: true, example });
+        self
+    }
+
+    /// With a body that may be missing.
+    pub(crate) const fn optional_body(mut self, shape: Shape, example: &'static str) -> Self {
+        self.body = Some(RequestBody { shape, required: false, example });
+        self
+    }
+
+    pub(crate) const fn errors(mut self, errors: &'static [ErrorCode]) -> Self {
+        self.errors = errors;
+        self
+    }
+
+    /// The server answers without a look at the table.
+    pub(crate) const fn without_table(mut self) -> Self {
+        self.uses_table = false;
+        self
+    }
+
+    /// A setting may give its answers a `max-age`.
+    pub(crate) const fn may_age(mut self) -> Self {
+        self.may_age = true;
+        self
+    }
+
+    /// No cache may keep its answers.
+    pub(crate) const fn unkept(mut self) -> Self {
+        self.is_unkept = true;
+        self
+    }
+
+    /// Its answer is about one version, and has headers if that is not enabled.
+    pub(crate) const fn tells_state(mut self) -> Self {
+        self.tells_state = true;
+        self
+    }
+
+    /// Its answers may hold a key in clear. They are `no-store`, and have no `ETag`, which is a weak hash of the body.
+    pub(crate) const fn secret(mut self) -> Self {
+        self.is_secret = true;
+        self.unkept()
+    }
+
+    /// It writes a setting, and obeys `If-Match` and `If-None-Match`.
+    pub(crate) const fn conditional(mut self) -> Self {
+        self.is_conditional = true;
+        self
+    }
+
+    /// Judges the call by the rule, and runs the handler.
+    pub(crate) async fn run(&self, call: Call) -> Answer {
+        self.about.rule.check(&call)?;
+        self.handler.run(call).await
+    }
+
+    /// Whether the handler may read this query parameter.
+    pub(crate) fn takes(&self, parameter: &str) -> bool {
+        self.query.iter().any(|declared| declared.name == parameter)
+    }
+
+    pub(crate) fn is_open(&self, access: Access) -> bool {
+        access == Access::All || !self.writes
+    }
+}
+
+/// The function that answers a call. Every `async fn(Call) -> Answer` is one.
+pub(crate) trait Handler: Sync {
+    /// The future of the function, on the heap: the futures of two functions have different sizes.
+    fn run(&self, call: Call) -> Pin<Box<dyn Future<Output = Answer> + Send>>;
+}
+
+impl<F, A> Handler for F
+where
+    F: Fn(Call) -> A + Sync,
+    A: Future<Output = Answer> + Send + 'static,
+{
+    fn run(&self, call: Call) -> Pin<Box<dyn Future<Output = Answer> + Send>> {
+        Box::pin(self(call))
+    }
+}

@@ -1,0 +1,78 @@
+//! Finds the routes of a path.
+
+use super::options::Access;
+use super::route::Route;
+use crate::protocol::path::Params;
+use http::Method;
+use std::collections::HashSet;
+
+/// The routes of one path.
+pub(crate) struct MatchedPath {
+    pub(crate) routes: &'static [&'static Route],
+    pub(crate) params: Params,
+}
+
+/// The paths of a route table, in its order.
+pub(crate) struct Router(Vec<Path>);
+
+impl Router {
+    pub(crate) fn new(routes: &[&'static Route]) -> Self {
+        let mut seen = HashSet::new();
+        let patterns = routes.iter().map(|route| route.pattern).filter(|pattern| seen.insert(*pattern));
+        Self(patterns.map(|pattern| Path::of(pattern, routes)).collect())
+    }
+
+    /// The routes of the path with these decoded segments; `None` if it is unknown.
+    pub(crate) fn find(&'static self, segments: &[String]) -> Option<MatchedPath> {
+        let path = self.0.iter().find(|path| path.matches(segments))?;
+        let named = path
+            .parts
+            .iter()
+            .zip(segments)
+            .filter_map(|(part, segment)| Some((parameter_name(part)?, segment.clone())));
+        Some(MatchedPath { routes: &path.routes, params: named.collect() })
+    }
+}
+
+/// A pattern, split once, and its routes.
+struct Path {
+    parts: Vec<&'static str>,
+    routes: Vec<&'static Route>,
+}
+
+impl Path {
+    fn of(pattern: &'static str, routes: &[&'static Route]) -> Self {
+        let parts = pattern.split('/').filter(|part| !part.is_empty()).collect();
+        Self { parts, routes: routes.iter().copied().filter(|route| route.pattern == pattern).collect() }
+    }
+
+    fn matches(&self, segments: &[String]) -> bool {
+        let fits =
+            |(part, segment): (&&str, &String)| part == segment || (part.starts_with('{') && !segment.is_empty());
+        self.parts.len() == segments.len() && self.parts.iter().zip(segments).all(fits)
+    }
+}
+
+fn parameter_name(part: &str) -> Option<&str> {
+    part.strip_prefix('{')?.strip_suffix('}')
+}
+
+impl MatchedPath {
+    /// The route for a method: HEAD is served where GET is.
+    pub(crate) fn route(&self, method: &Method, access: Access) -> Option<&'static Route> {
+        let method = if method == Method::HEAD { &Method::GET } else { method };
+        self.routes.iter().find(|route| route.method == *method && route.is_open(access)).copied()
+    }
+
+    /// The value of `Allow`.
+    pub(crate) fn allow(&self, access: Access) -> String {
+        let open = self.routes.iter().filter(|route| route.is_open(access));
+        let mut methods: Vec<&str> = open.map(|route| route.method.as_str()).collect();
+        if methods.contains(&"GET") {
+            methods.push("HEAD");
+        }
+        methods.push("OPTIONS");
+        methods.sort_unstable();
+        methods.join(", ")
+    }
+}

@@ -1,0 +1,61 @@
+//! The right that a route needs. `About` has no default for it, so a route without a rule does not compile.
+
+use super::call::Call;
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{FORCE_REGISTER, PERMANENT};
+use registrar_access::{Action, Resource, Role};
+use registrar_model::Subject;
+use registrar_registry::Registry;
+
+/// What is judged before the handler runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Rule {
+    /// Nothing, not even credentials.
+    Public,
+    /// An action on the registry.
+    Registry(Action),
+    /// An action on the context in the path.
+    Context(Action),
+    /// An action on the subject in the path. `permanent` and `force` need a further one.
+    Subject(Action),
+    /// An action on the scope of a setting.
+    Scope(Action),
+    /// Only the credentials. The path names no resource, so the operation judges each one that it finds.
+    EachFound(Action),
+}
+
+impl Rule {
+    pub(crate) fn action(self) -> Option<Action> {
+        match self {
+            Self::Public => None,
+            Self::Registry(action)
+            | Self::Context(action)
+            | Self::Subject(action)
+            | Self::Scope(action)
+            | Self::EachFound(action) => Some(action),
+        }
+    }
+
+    pub(crate) fn check(self, call: &Call) -> Result<(), Failure> {
+        if call.caller.is_none() {
+            let administers = self.action().is_some_and(|action| action.role() == Role::Administrator);
+            return if administers { Err(Failure::Open) } else { Ok(()) };
+        }
+        let registry = call.registry();
+        Ok(match self {
+            Self::Public | Self::EachFound(_) => Ok(()),
+            Self::Registry(action) => registry.demand(action, Resource::Registry),
+            Self::Context(action) => {
+                registry.demand(action, Resource::Context(Subject::parse(call.param("context")).context()))
+            }
+            Self::Scope(action) => registry.demand(action, Resource::of_scope(&call.subject())),
+            Self::Subject(action) => {
+                let permanent = call.query.flag(&PERMANENT).then_some(Action::DeletePermanently);
+                let unchecked = call.query.flag(&FORCE_REGISTER).then_some(Action::RegisterUnchecked);
+                let mut actions = [Some(action), permanent, unchecked].into_iter().flatten();
+                let judge = if action == Action::ManageDeks { Registry::insist } else { Registry::demand };
+                actions.try_for_each(|action| judge(registry, action, Resource::Subject(&call.subject())))
+            }
+        }?)
+    }
+}

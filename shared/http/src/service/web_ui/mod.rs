@@ -1,0 +1,85 @@
+//! The place of the pages for people, `/ui` (`docs/guides/web-ui.md`).
+//!
+//! This crate has no pages itself, so the functions of the API carry none. It hands a request below `/ui` to [`Pages`], with a
+//! [`Visit`] by which they call the routes.
+
+mod response;
+mod visit;
+
+pub(crate) use response::finish;
+pub use visit::{Standing, Visit};
+
+use crate::protocol::path;
+use crate::{HttpOptions, Visitor};
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use http::request::Parts;
+use http::{Response, StatusCode};
+use std::fmt::Debug;
+use std::sync::Arc;
+
+/// The path of the pages, after the base path.
+pub const PAGES_PATH: &str = "/ui";
+
+/// The pages.
+pub trait Pages: Debug + Sync {
+    /// Answers a request. HEAD is answered like GET.
+    fn answer<'a>(&self, visit: Visit<'a>, body: Bytes) -> BoxFuture<'a, Response<Bytes>>;
+
+    /// Returns the visitor that the session of a request names.
+    fn visitor<'a>(&self, visit: Visit<'a>) -> BoxFuture<'a, Visitor>;
+
+    /// Returns the page that says why a request was not read, or its answer not sent.
+    fn refusal(&self, visit: &Visit<'_>, status: StatusCode, message: &str) -> Response<Bytes>;
+}
+
+/// The place of the key that signs sessions.
+pub trait SigningKey: Debug + Send + Sync {
+    /// Returns the key that counts now. The error is for the log.
+    fn read(&self) -> BoxFuture<'_, Result<Arc<[u8]>, String>>;
+}
+
+/// The settings of the pages.
+#[derive(Clone, Debug, Default)]
+pub struct PageOptions {
+    /// Their public address, such as `https://registry.example.com/ui`, without a slash at the end.
+    pub url: Option<String>,
+    /// The address of the dashboard with verdicts and latency.
+    pub dashboard_url: Option<String>,
+    /// `None` if the program serves no pages.
+    pub served: Option<ServedPages>,
+}
+
+/// The pages of a program.
+#[derive(Clone, Debug)]
+pub struct ServedPages {
+    /// The pages.
+    pub pages: &'static dyn Pages,
+    /// The key of their sessions.
+    pub signing_key: Arc<dyn SigningKey>,
+    /// Whether the service answers no other request. Their function is reachable without the authorization of the gateway.
+    pub are_alone: bool,
+    /// Whether requests arrive by TLS.
+    pub has_tls: bool,
+}
+
+/// An extension of a request: what a front has taken off its path.
+#[derive(Clone, Debug)]
+pub struct Mount {
+    /// The stage or base path: empty, or with a slash in front and without one at the end.
+    pub prefix: String,
+    /// Whether the API is at the same address as the pages.
+    pub has_api: bool,
+}
+
+impl HttpOptions {
+    pub(crate) fn has_only_pages(&self) -> bool {
+        self.pages.served.as_ref().is_some_and(|served| served.are_alone)
+    }
+
+    /// Returns the pages if the request is for them, and its path below [`PAGES_PATH`].
+    pub(crate) fn pages_of<'p>(&self, parts: &'p Parts) -> Option<(&ServedPages, &'p str)> {
+        let served = self.pages.served.as_ref()?;
+        Some((served, path::strip_base(path::strip_base(parts.uri.path(), &self.base_path)?, PAGES_PATH)?))
+    }
+}

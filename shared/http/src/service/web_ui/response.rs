@@ -1,0 +1,51 @@
+//! From the answer of the pages to the one that is sent.
+
+use super::Visit;
+use crate::AnswerLimit;
+use crate::protocol::response_headers::add;
+use crate::protocol::{caching, encoding, request_id};
+use bytes::Bytes;
+use http::header::{CONTENT_ENCODING, CONTENT_LENGTH, ETAG, VARY};
+use http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
+use std::time::SystemTime;
+
+/// Returns the answer that is sent, within the [`AnswerLimit`] of the request if it has one.
+pub(crate) fn finish(visit: &Visit<'_>, page: Response<Bytes>) -> Response<Bytes> {
+    let response = with_headers(visit, page);
+    match visit.request().extensions.get::<AnswerLimit>() {
+        Some(&AnswerLimit(limit)) if AnswerLimit::length(&response) > limit => {
+            let message = format!("This page is longer than the {limit} bytes that Lambda can send here. Use the API.");
+            with_headers(visit, visit.served.pages.refusal(visit, StatusCode::UNPROCESSABLE_ENTITY, &message))
+        }
+        _ => response,
+    }
+}
+
+/// The operator's headers come first, so that they replace none of those that protect a page.
+fn with_headers(visit: &Visit<'_>, page: Response<Bytes>) -> Response<Bytes> {
+    let (request, options) = (visit.request(), visit.options());
+    let (mut head, mut body) = page.into_parts();
+    let mut headers = HeaderMap::new();
+    options.response_headers.write(&mut headers, SystemTime::now());
+    headers.extend(head.headers);
+    headers.insert(request_id::NAME, request_id::of(&request.headers));
+    if options.gzip && body.len() >= encoding::MIN_BYTES {
+        add(&mut headers, VARY, HeaderValue::from_static("accept-encoding"));
+        if let Some(compressed) = encoding::accepts_gzip(&request.headers).then(|| encoding::gzip(&body)).flatten() {
+            headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+            body = compressed;
+        }
+    }
+    if head.status == StatusCode::OK && matches!(request.method, Method::GET | Method::HEAD) {
+        headers.extend(caching::tag(&body, None).map(|tag| (ETAG, tag)));
+    }
+    if caching::is_known(&request.headers, &headers) {
+        (head.status, body) = (StatusCode::NOT_MODIFIED, Bytes::new());
+        headers.remove(CONTENT_ENCODING);
+    } else if request.method == Method::HEAD {
+        headers.insert(CONTENT_LENGTH, HeaderValue::from(body.len()));
+        body = Bytes::new();
+    }
+    head.headers = headers;
+    Response::from_parts(head, body)
+}
