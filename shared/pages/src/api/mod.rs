@@ -109,9 +109,10 @@ impl<'a> Api<'a> {
 
     /// Reads a setting, and its `ETag`.
     pub(crate) async fn tagged(self, route: Address) -> Result<(Value, String), PageError> {
-        let answer = self.call(Method::GET, &route, Bytes::new()).await?;
+        let call = Call::new(Method::GET, route.to_string(), None);
+        let answer = self.respond(&call).await?;
         let tag = answer.headers().get(ETAG).and_then(|tag| tag.to_str().ok()).unwrap_or_default();
-        Ok((read(&answer)?, tag.to_owned()))
+        Ok((self.read(&call, &answer)?, tag.to_owned()))
     }
 
     /// As [`Api::change`], if the setting still has this `ETag`, or with `None` if nothing is set.
