@@ -5,81 +5,83 @@
 //! Nothing here can parse a schema.
 
 mod access;
-mod attributes;
+mod associations;
 mod audit;
-mod blob;
 mod byte_cache;
 mod census;
 mod codec;
-mod commit;
-mod configs;
+mod content_rules;
 mod contexts;
-mod deadline;
 mod drafts;
 mod error;
-mod hint_coverage;
-mod hints;
-mod hold;
-mod intents;
-mod items;
-mod key;
 mod key_registry;
 mod keyring;
 mod layout;
-mod lists;
-mod plan;
-mod plans;
-mod protocol_guard;
-mod query;
-mod read;
-mod retry_budget;
-mod runtime;
-mod scan;
-mod search_hints;
-mod sequence;
+mod protocol;
+mod references;
+mod schemas;
+mod search;
+mod settings;
 mod store;
+mod subjects;
 pub mod table;
-mod update;
-mod upgrade;
 mod verify;
+mod versions;
 
 pub use access::{
     AccessItems, Epoch, KEY_COPIES, KeyId, KeyItem, PolicyItem, SecretHash, remove_key, set_key, set_policy,
 };
+pub use associations::item::ResourceItem;
+pub use associations::plans::{AssociatedSubject, AssociationChange, change_associations};
 pub use audit::{AuditEvent, Author, Effect, EventId, EventRange};
-pub use blob::Body;
 pub use byte_cache::ByteCache;
 pub use census::{Census, Counts, Gauge};
-pub use deadline::{Deadline, TimeLimit};
-pub use drafts::{Draft, DraftEntry, DraftList, DraftNumber, MAX_DRAFT_BYTES};
+pub use content_rules::item::PackedRules;
+pub use contexts::item::ContextItem;
+pub use contexts::plans::{describe_context, remove_context};
+pub use drafts::items::{Draft, DraftEntry, DraftList, DraftNumber, MAX_DRAFT_BYTES};
+pub use drafts::plans::{add_draft, remove_draft, take_draft};
 pub use error::StoreError;
-pub use intents::INTENT_LIFETIME;
-pub use items::content_rules::PackedRules;
-pub use items::{
-    Chunks, ContextItem, DirectoryEntry, Fingerprint, Head, Intent, IntentId, ListedState, Lookup, Pin, PinKey,
-    ResourceItem, SchemaItem, SettingsItem, SettingsPart, Share, Target, Usage, VersionRow,
-};
-pub use key::{COPIES, Key, Scope};
 pub use key_registry::{DekItem, KekItem, MAX_DEK_BYTES, remove_kek, set_deks, set_kek};
 pub use keyring::{DataKey, KeyError, Keyring};
 pub use layout::{LAYOUT, Layout};
-pub use lists::{Directory, HintedSubject, Listing, SearchHints, Users};
-pub use plan::{Action, Guard, GuardName, Plan, PlanError};
-pub use plans::{
-    AssociatedSubject, AssociationChange, ContentIds, ContentKeys, DeletedRow, LookupAfter, NewVersion, Overwritten,
-    PurgeVersion, ReferenceTarget, Seen, SettingsChange, SettingsSeen, SoftDeleteVersion, SubjectSettings,
-    change_associations, clear_subject, config_fingerprint, describe_context, end_purge, new_version, purge_subject,
-    purge_version, remove_context, set_scope, set_subject_settings, soft_delete_subject, soft_delete_version,
-    stored_size, sweep_rows,
-};
-pub use plans::{StateChange, Undelete, set_state, undelete_version};
-pub use plans::{add_draft, remove_draft, take_draft};
-pub use protocol_guard::{PlanName, ProtocolGuard, ProtocolStep};
+pub use protocol::deadline::{Deadline, TimeLimit};
+pub use protocol::guards::{PlanName, ProtocolGuard, ProtocolStep};
+pub use protocol::key::{COPIES, Key, Scope};
+pub use protocol::plan::{Action, Guard, GuardName, Plan, PlanError};
+pub use protocol::read::Fetched;
+pub use protocol::retry_budget::RetryBudget;
+pub use protocol::runtime::{Entropy, Runtime};
 pub use quick_cache::Equivalent;
-pub use read::Fetched;
-pub use retry_budget::RetryBudget;
-pub use runtime::{Entropy, Runtime};
-pub use search_hints::{HintGaps, HintMaker};
-pub use sequence::Counter;
+pub use references::intent::{Intent, IntentId};
+pub use references::intent_life::INTENT_LIFETIME;
+pub use references::pin::{Pin, PinKey};
+pub use references::plans::ReferenceTarget;
+pub use schemas::body::Body;
+pub use schemas::counter::Counter;
+pub use schemas::fingerprint::{Fingerprint, Share};
+pub use schemas::invariants::comes_of_imports;
+pub use schemas::item::{Chunks, SchemaItem};
+pub use schemas::usage::Usage;
+pub use schemas::users::Users;
+pub use schemas::uses::{ContentIds, DeletedRow};
+pub use search::hints::{HintGaps, HintMaker};
+pub use search::list::{HintedSubject, SearchHints};
+pub use settings::item::{SettingsItem, SettingsPart};
+pub use settings::plans::{
+    SettingsChange, SubjectSettings, config_fingerprint, set_scope, set_subject_settings, stored_size,
+};
 pub use store::{MAX_PINS_PER_COMMIT, Store};
-pub use verify::{Items, Verification, comes_of_imports};
+pub use subjects::delete::{clear_subject, purge_subject, soft_delete_subject};
+pub use subjects::directory::{DirectoryEntry, ListedState};
+pub use subjects::head::Head;
+pub use subjects::list::{Directory, Listing};
+pub use subjects::seen::{Seen, SettingsSeen};
+pub use subjects::sweep::{end_purge, sweep_rows};
+pub use verify::{Items, Verification};
+pub use versions::change_state::{StateChange, set_state};
+pub use versions::delete::{LookupAfter, PurgeVersion, SoftDeleteVersion, purge_version, soft_delete_version};
+pub use versions::lookup::Lookup;
+pub use versions::register::{ContentKeys, NewVersion, Overwritten, new_version};
+pub use versions::row::{Target, VersionRow};
+pub use versions::undelete::{Undelete, undelete_version};

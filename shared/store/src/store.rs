@@ -1,10 +1,10 @@
 //! The handle on the table.
 
 use crate::access::Proviso;
-use crate::blob::Bodies;
-use crate::configs::Configs;
-use crate::deadline::Deadline;
-use crate::protocol_guard::ProtocolGuard;
+use crate::protocol::deadline::Deadline;
+use crate::protocol::guards::ProtocolGuard;
+use crate::schemas::body::Bodies;
+use crate::settings::large::Configs;
 use crate::table::Table;
 use crate::{Author, Keyring, Runtime, TimeLimit};
 use registrar_model::{IdRange, SchemaContent, Sha256Hash};

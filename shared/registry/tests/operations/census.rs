@@ -1,5 +1,7 @@
 //! The census beside writers, earlier releases and deaths. The audit of every other test compares it with the items, too.
 
+#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+
 use registrar_harness::schemas::{record, register, subject};
 use registrar_harness::{InMemory, Point, TestTable, instant_runtime, over_every_table};
 use registrar_store::table::{Item, Operation, Value};

@@ -1,12 +1,13 @@
 //! The keys of principals.
 
-use crate::attributes::{Attributes, binary, number};
-use crate::codec::{decode_key, encode_key};
-use crate::items::BODY;
-use crate::items::head::REVISION;
-use crate::key::{KEY_USES_PK, KEYS_PK, Key};
-use crate::plan::{Guard, GuardName, Plan};
+use super::codec::{decode_key, encode_key};
+use super::key::{KEY_USES_PK, KEYS_PK};
+use crate::protocol::key::Key;
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::subjects::head::REVISION;
+use crate::table::attributes::{Attributes, binary, number};
 use crate::table::{Change, Item, Range, Test};
+use crate::versions::row::BODY;
 use crate::{PlanName, Store, StoreError};
 use futures_util::future::try_join;
 use std::collections::BTreeMap;

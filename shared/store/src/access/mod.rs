@@ -1,5 +1,8 @@
 //! Keys and policy in the table, and the read by which a request is authorized (`docs/security/authorization.md`).
 
+mod codec;
+pub(crate) mod invariants;
+pub(crate) mod key;
 mod keys;
 mod policy;
 mod proviso;

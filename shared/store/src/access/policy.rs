@@ -1,9 +1,9 @@
 //! The policy, and its epoch: a small item in many copies, which tells a process whether the policy that it has is current.
 
-use crate::attributes::{Attributes, binary, number, text};
 use crate::audit::fingerprint;
-use crate::items::head::REVISION;
-use crate::plan::{Guard, GuardName, Plan};
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::subjects::head::REVISION;
+use crate::table::attributes::{Attributes, binary, number, text};
 use crate::table::{Change, Item, Test};
 use crate::{COPIES, Key, PlanName, Store, StoreError};
 use registrar_model::Sha256Hash;

@@ -1,8 +1,8 @@
 //! One event: its item, and its line in the log.
 
+use super::key::EVENT_PREFIX;
 use crate::StoreError;
-use crate::attributes::{Attributes, binary, number, text};
-use crate::key::EVENT_PREFIX;
+use crate::table::attributes::{Attributes, binary, number, text};
 use crate::table::{Item, Value};
 use registrar_model::{SchemaId, Sha256Hash, Subject, Version};
 use std::borrow::Cow;

@@ -1,9 +1,10 @@
 //! The events in the table. Each has two equal items: one beside its subject, one among all by time.
 
 use super::event::SHARDS;
+use super::key::{EVENT_PREFIX, events_pk};
 use super::{AuditEvent, Author, EventId};
-use crate::attributes::{Attributes, text};
-use crate::key::{EVENT_PREFIX, events_pk, subject_pk};
+use crate::subjects::key::subject_pk;
+use crate::table::attributes::{Attributes, text};
 use crate::table::{Change, Outcome, Range};
 use crate::{Key, Plan, PlanName, Store, StoreError};
 use futures_util::future::try_join_all;

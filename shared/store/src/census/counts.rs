@@ -1,7 +1,7 @@
 //! Numbers of subjects, versions and schemas, or changes of them.
 
 use crate::Head;
-use crate::items::head::{LIVE, TOTAL};
+use crate::subjects::head::{LIVE, TOTAL};
 use crate::table::{Edit, Value};
 use registrar_model::SchemaType;
 use std::ops::{AddAssign, Index, IndexMut, SubAssign};

@@ -5,20 +5,23 @@
 //! data that are older than they are. No answer about a schema depends on any of them.
 
 mod counts;
+pub(crate) mod invariants;
+pub(crate) mod key;
 mod recount;
 mod tally;
 
 pub use counts::{Counts, Gauge};
 pub(crate) use tally::Tally;
 
-use crate::attributes::{Attributes, number, wrong};
-use crate::items::head::REVISION;
-use crate::items::version::WRITTEN;
-use crate::key::{self, Key, SHARDS};
-use crate::plan::{Action, Plan};
+use crate::protocol::key::{Key, SHARDS};
+use crate::protocol::plan::{Action, Plan};
+use crate::subjects::head::REVISION;
+use crate::table::attributes::{Attributes, number, wrong};
 use crate::table::{Change, Edit, Item, Range, Value};
+use crate::versions::row::WRITTEN;
 use crate::{Store, StoreError};
 use futures_util::future::try_join_all;
+use key::{census_pk, counter_of};
 use registrar_metrics::{Label, Metric};
 use registrar_model::SchemaType;
 use std::sync::atomic::Ordering::Relaxed;
@@ -107,7 +110,7 @@ impl Plan {
         }
         let counter = self.actions.iter().find_map(|action| match action {
             Action { change: Change::Check, .. } => None,
-            Action { key: Key::Head(subject) | Key::Version(subject, _), .. } => Some(key::counter_of(subject)),
+            Action { key: Key::Head(subject) | Key::Version(subject, _), .. } => Some(counter_of(subject)),
             Action { .. } => None,
         });
         let changes = Gauge::ALL.iter().filter(|&&gauge| counts[gauge] != 0);
@@ -145,6 +148,6 @@ impl Store {
     }
 
     async fn census_partitions(&self) -> Result<Vec<Vec<Item>>, StoreError> {
-        try_join_all((0..SHARDS).map(|shard| self.query(Range::all(key::census_pk(shard), "")))).await
+        try_join_all((0..SHARDS).map(|shard| self.query(Range::all(census_pk(shard), "")))).await
     }
 }

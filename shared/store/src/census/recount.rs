@@ -5,12 +5,12 @@
 
 use super::tally::{Tally, UntypedId};
 use super::{Counts, EXACT, Gauge, counts_in, is_old_shard};
-use crate::attributes::{Attributes, number, text};
-use crate::items::fingerprint::TYPE;
-use crate::items::version::{ID, WRITTEN};
-use crate::key::Key;
-use crate::scan::SIDE_BY_SIDE;
+use crate::protocol::key::Key;
+use crate::protocol::scan::SIDE_BY_SIDE;
+use crate::schemas::fingerprint::TYPE;
+use crate::table::attributes::{Attributes, number, text};
 use crate::table::{Change, Edit, Item, Outcome, Test, Value, Write};
+use crate::versions::row::{ID, WRITTEN};
 use crate::{Store, StoreError};
 use futures_util::future::try_join_all;
 

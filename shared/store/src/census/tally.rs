@@ -2,10 +2,11 @@
 
 use super::{Counts, Gauge};
 use crate::StoreError;
-use crate::attributes::Attributes;
-use crate::items::Fingerprint;
-use crate::items::head::{LIVE, TOTAL};
-use crate::key::{HEAD, unescape};
+use crate::protocol::key::unescape;
+use crate::schemas::fingerprint::Fingerprint;
+use crate::subjects::head::{LIVE, TOTAL};
+use crate::subjects::key::HEAD;
+use crate::table::attributes::Attributes;
 use crate::table::{Address, Item};
 use registrar_model::{ContextName, SchemaId};
 

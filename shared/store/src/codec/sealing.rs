@@ -19,11 +19,11 @@ pub(crate) struct Vault<'a> {
 }
 
 /// Sealed values by property.
-pub(super) type Seals<'a> = BTreeMap<&'a JavaString, Sealed>;
+pub(crate) type Seals<'a> = BTreeMap<&'a JavaString, Sealed>;
 
 impl Vault<'_> {
     /// Seals the sensitive values; none without a key.
-    pub(super) fn seal<'a>(
+    pub(crate) fn seal<'a>(
         &self,
         member: &'static str,
         metadata: Option<&'a Metadata>,
@@ -39,11 +39,11 @@ impl Vault<'_> {
 }
 
 /// A writer for a value with these seals. Without any, the bytes are those of versions that know no seals.
-pub(super) fn writer_for(seals: &[&Seals<'_>]) -> Writer {
+pub(crate) fn writer_for(seals: &[&Seals<'_>]) -> Writer {
     if seals.iter().all(|seals| seals.is_empty()) { Writer::new() } else { Writer::sealed() }
 }
 
-pub(super) fn write_metadata(w: &mut Writer, metadata: &Metadata, seals: &Seals<'_>) {
+pub(crate) fn write_metadata(w: &mut Writer, metadata: &Metadata, seals: &Seals<'_>) {
     w.list(metadata.tags.iter(), |w, (path, tags)| {
         w.text(path.as_str());
         w.list(tags.iter(), |w, tag| w.text(tag.as_str()));
@@ -63,7 +63,7 @@ pub(super) fn write_metadata(w: &mut Writer, metadata: &Metadata, seals: &Seals<
     w.list(metadata.sensitive.iter(), |w, name| w.text(name.as_str()));
 }
 
-pub(super) fn read_metadata(
+pub(crate) fn read_metadata(
     r: &mut Reader<'_>,
     vault: &Vault<'_>,
     member: &'static str,

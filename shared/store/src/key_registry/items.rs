@@ -1,14 +1,13 @@
 //! The item of a KEK, and the item with all versions of a DEK.
 
+use super::codec::{decode_deks, decode_kek, encode_dek_times, encode_deks, encode_kek};
 use crate::StoreError;
-use crate::attributes::Attributes;
 use crate::audit::fingerprint;
-use crate::codec::{decode_deks, decode_kek, encode_dek_times, encode_deks, encode_kek};
-use crate::items::head::REVISION;
-use crate::items::version::WRITTEN;
-use crate::items::{BODY, HASH};
-use crate::key::NAME_END;
+use crate::protocol::key::NAME_END;
+use crate::subjects::head::REVISION;
 use crate::table::Item;
+use crate::table::attributes::Attributes;
+use crate::versions::row::{BODY, HASH, WRITTEN};
 use registrar_model::{Dek, DekName, DekSubject, Kek, KekName, Sha256Hash};
 
 pub(super) const LIVE: &str = "lv";

@@ -1,6 +1,9 @@
 //! KEKs and DEKs in the table (`docs/internals/storage.md`, "The key registry").
 
+mod codec;
+mod invariants;
 mod items;
+pub(crate) mod key;
 mod plans;
 mod reads;
 

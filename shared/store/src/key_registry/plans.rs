@@ -1,13 +1,12 @@
 //! The transactions of the key registry.
 
+use super::codec::{encode_dek_times, encode_deks, encode_kek};
 use super::items::{DekItem, KekItem, LIVE, TOTAL};
-use crate::attributes::{binary, number};
 use crate::audit::fingerprint;
-use crate::codec::{encode_dek_times, encode_deks, encode_kek};
-use crate::items::head::REVISION;
-use crate::items::version::WRITTEN;
-use crate::items::{BODY, HASH};
+use crate::subjects::head::REVISION;
+use crate::table::attributes::{binary, number};
 use crate::table::{Change, Edit, Test};
+use crate::versions::row::{BODY, HASH, WRITTEN};
 use crate::{Guard, GuardName, Key, Plan, PlanName};
 use registrar_model::Kek;
 

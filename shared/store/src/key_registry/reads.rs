@@ -1,7 +1,7 @@
 //! Strongly consistent reads of KEKs and DEKs.
 
+use super::key::{KEKS_PK, deks_pk};
 use super::{DekItem, KekItem};
-use crate::key::{KEKS_PK, deks_pk};
 use crate::table::Range;
 use crate::{Fetched, Key, Store, StoreError};
 use registrar_model::{DekName, KekName};

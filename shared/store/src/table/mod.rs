@@ -3,6 +3,7 @@
 //! A call is one attempt. Retries, deadlines and the [`limits`] of DynamoDB are above the interface, in [`Store`](crate::Store),
 //! so they are the same for every kind of table.
 
+pub(crate) mod attributes;
 mod counted;
 mod item;
 pub mod limits;

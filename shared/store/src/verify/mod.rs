@@ -1,15 +1,15 @@
 //! The verification of a whole table: its invariants, the content of each schema, and a recount. It writes nothing.
 
-mod invariants;
+pub(crate) mod report;
 mod scanned;
 
-pub use invariants::comes_of_imports;
-
-use crate::key::{CONTEXTS_PK, unescape};
+use crate::contexts::key::CONTEXTS_PK;
+use crate::protocol::key::unescape;
+use crate::schemas::invariants::comes_of_imports;
 use crate::table::{Item, Value};
 use crate::{Census, Counts, Gauge, HintGaps, Store, StoreError};
-use invariants::{Invariants, Report};
 use registrar_model::{ContextName, SchemaContent, SchemaId, Sha256Hash, Subject};
+use report::{Invariants, Report};
 use scanned::ScannedTable;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

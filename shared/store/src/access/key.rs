@@ -1,0 +1,15 @@
+//! Where the keys of principals and the policy lie in the table.
+
+use crate::KeyId;
+
+pub(crate) const KEYS_PK: &str = "KEY";
+pub(crate) const KEY_USES_PK: &str = "KEY/USE";
+pub(crate) const POLICY_PK: &str = "POL";
+
+pub(crate) fn key_copy_pk(id: KeyId, copy: u8) -> String {
+    format!("KEY/{id}/{copy}")
+}
+
+pub(crate) fn epoch_pk(copy: u8) -> String {
+    format!("POL/{copy}")
+}

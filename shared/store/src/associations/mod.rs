@@ -1,0 +1,8 @@
+//! Associations of resources with subjects.
+
+mod codec;
+mod invariants;
+pub(crate) mod item;
+pub(crate) mod key;
+mod namespaces;
+pub(crate) mod plans;

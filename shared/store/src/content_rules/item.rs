@@ -1,0 +1,35 @@
+//! The content rules of the registry. They lie in the guard items, so `SettingsRevision` covers them.
+
+use super::codec::{decode_content_rules, encode_content_rules};
+use crate::StoreError;
+use crate::audit::fingerprint;
+use registrar_model::{ContentRule, Sha256Hash};
+use std::sync::Arc;
+
+pub(crate) const CONTENT_RULES: &str = "vr";
+
+/// All content rules, packed. Only an operation that needs them pays for unpacking.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PackedRules(pub(crate) Option<Arc<[u8]>>);
+
+impl PackedRules {
+    /// Packs rules.
+    pub fn of(rules: &[ContentRule]) -> Self {
+        Self((!rules.is_empty()).then(|| encode_content_rules(rules).into()))
+    }
+
+    /// The rules, in the order in which they were packed.
+    pub fn unpack(&self) -> Result<Vec<ContentRule>, StoreError> {
+        self.0.as_deref().map_or_else(|| Ok(Vec::new()), decode_content_rules)
+    }
+
+    /// How many bytes they take in the table.
+    pub fn bytes(&self) -> usize {
+        self.0.as_deref().map_or(0, <[u8]>::len)
+    }
+
+    /// Their SHA-256, for the audit; `None` if there are none.
+    pub fn fingerprint(&self) -> Option<Sha256Hash> {
+        self.0.as_deref().map(fingerprint)
+    }
+}

@@ -1,0 +1,32 @@
+//! Creating, describing and deleting a context.
+
+use super::item::DESCRIPTION;
+use crate::protocol::guards::PlanName;
+use crate::protocol::key::Key;
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::subjects::head::REVISION;
+use crate::table::attributes::text;
+use crate::table::{Change, Edit, Test};
+use registrar_model::{ContextName, Update};
+
+/// The transaction that creates a context, or changes the description of an existing one.
+pub fn describe_context(context: &ContextName, description: &Update<String>) -> Plan {
+    let mut edits = vec![Edit::Add(REVISION, 0)];
+    match description {
+        Update::Keep => {}
+        Update::Clear => edits.push(Edit::Remove(DESCRIPTION)),
+        Update::Set(description) => edits.push(Edit::Set(DESCRIPTION, text(description.clone()))),
+    }
+    let mut plan = Plan::new(PlanName::DescribeContext);
+    plan.push(Key::Context(context.clone()), Change::Update(edits), Vec::new());
+    plan
+}
+
+/// The transaction that removes a context's record, once the context was found empty after its settings had moved to
+/// `revision`. A registration that commits later has read them since, and noted that in the record first.
+pub fn remove_context(context: &ContextName, revision: u64) -> Plan {
+    let mut plan = Plan::new(PlanName::RemoveContext);
+    let guards = vec![Guard::new(GuardName::ContextUnused, Test::Below(REVISION, revision))];
+    plan.push(Key::Context(context.clone()), Change::Delete, guards);
+    plan
+}

@@ -1,0 +1,38 @@
+//! Drafts: each entry of a list has its content. A content without an entry counts as left over.
+
+use super::key::DRAFTS;
+use crate::table::attributes::Attributes;
+use crate::verify::report::{Invariants, Report, address};
+use crate::verify::{Items, subject_of};
+use crate::versions::row::BODY;
+use crate::{DraftList, Key, StoreError};
+
+impl Invariants<'_> {
+    /// Goes by the items, since a subject may have drafts and no head.
+    pub(crate) fn check_drafts(&self, found: &Items, report: &mut Report) -> Result<(), StoreError> {
+        for (at, item) in found.iter().filter(|((_, sk), _)| sk == DRAFTS) {
+            let Some(subject) = subject_of(at) else { continue };
+            let list = DraftList::decode(Some(item))?;
+            report.need(&Key::Drafts(subject.clone()));
+            let numbers = list.entries.iter().map(|entry| entry.number).chain([list.next_number()]);
+            report.require(numbers.is_sorted_by(|lower, higher| lower < higher), || {
+                format!("{subject}: the numbers of the drafts do not rise up to {}", list.last)
+            });
+            for entry in &list.entries {
+                let key = Key::Draft(subject.clone(), entry.number);
+                report.need(&key);
+                let Some(item) = found.get(&address(&key)) else { continue };
+                let content = Attributes::of(item).binary(BODY).and_then(|body| self.store.content(body, entry.hash));
+                match content.and_then(|content| self.store.check_hash(&content, entry.hash)) {
+                    Err(StoreError::Broken(why)) => {
+                        report.violations.push(format!("{subject}, draft {}: {why}", entry.number));
+                    }
+                    // The audit of the tests has no keys.
+                    Err(StoreError::Locked(_)) if self.is_strict => {}
+                    checked => checked?,
+                }
+            }
+        }
+        Ok(())
+    }
+}

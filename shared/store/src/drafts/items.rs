@@ -1,0 +1,116 @@
+//! The drafts of a subject: one item lists them, and each has an item with its content (`docs/guides/drafts.md`).
+//!
+//! A draft never changes, and its number is never given again. So the list alone decides whether a draft exists.
+
+use super::codec::{decode_drafts, encode_drafts};
+use crate::schemas::body::CHUNK_BYTES;
+use crate::table::attributes::{Attributes, binary, number};
+use crate::table::{Change, Item};
+use crate::versions::row::BODY;
+use crate::{Fetched, Key, Store, StoreError};
+use registrar_model::{SchemaContent, SchemaType, Sha256Hash, Subject};
+use std::fmt;
+
+/// Largest compressed content of a draft. One item holds it, so a draft needs neither chunks nor an intent.
+pub const MAX_DRAFT_BYTES: usize = CHUNK_BYTES;
+
+pub(crate) const DRAFTS_REVISION: &str = "dr";
+const LAST: &str = "n";
+
+/// The number of a draft within its subject, from 1.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct DraftNumber(pub u64);
+
+impl fmt::Display for DraftNumber {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+/// A draft without its content.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DraftEntry {
+    /// Its number.
+    pub number: DraftNumber,
+    /// The language of its text.
+    pub schema_type: SchemaType,
+    /// The exact hash of its content, with the text as it was posted. Sealed values are bound to it.
+    pub hash: Sha256Hash,
+    /// The principal that created it, if that is known.
+    pub author: Option<String>,
+    /// When it was created, in milliseconds since the epoch.
+    pub created: u64,
+}
+
+/// A draft with its content.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Draft {
+    /// Its entry in the list.
+    pub entry: DraftEntry,
+    /// The text as it was posted, with references, metadata and rules.
+    pub content: SchemaContent,
+}
+
+/// The list of the drafts of a subject. An absent item reads as empty. The item is never removed, so that numbers only rise.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DraftList {
+    /// One more with every change of the list.
+    pub(crate) revision: u64,
+    /// The highest number that a draft has had.
+    pub(crate) last: DraftNumber,
+    /// By number.
+    pub entries: Vec<DraftEntry>,
+}
+
+impl DraftList {
+    /// Returns the entry of a draft; `None` if it does not exist.
+    pub fn entry(&self, number: DraftNumber) -> Option<&DraftEntry> {
+        self.entries.iter().find(|entry| entry.number == number)
+    }
+
+    /// Returns the number of the next draft.
+    pub fn next_number(&self) -> DraftNumber {
+        DraftNumber(self.last.0.saturating_add(1))
+    }
+
+    pub(crate) fn decode(item: Option<&Item>) -> Result<Self, StoreError> {
+        let Some(item) = item.map(Attributes::of) else { return Ok(Self::default()) };
+        Ok(Self {
+            entries: decode_drafts(item.binary(BODY)?)?,
+            revision: item.number(DRAFTS_REVISION)?,
+            last: DraftNumber(item.number(LAST)?),
+        })
+    }
+
+    pub(crate) fn put(&self) -> Change {
+        Change::Put(vec![
+            (BODY, binary(encode_drafts(&self.entries))),
+            (DRAFTS_REVISION, number(self.revision)),
+            (LAST, number(self.last.0)),
+        ])
+    }
+}
+
+impl Fetched {
+    /// The list of the drafts of a subject.
+    pub fn drafts(&self, subject: &Subject) -> Result<DraftList, StoreError> {
+        DraftList::decode(self.item(&Key::Drafts(subject.clone())))
+    }
+}
+
+impl Store {
+    /// Reads the list of the drafts of a subject.
+    pub async fn drafts(&self, subject: &Subject) -> Result<DraftList, StoreError> {
+        DraftList::decode(self.get(&Key::Drafts(subject.clone())).await?.as_ref())
+    }
+
+    /// Returns the draft of an entry; `None` if its item was read before it was created, or after it was removed.
+    ///
+    /// # Errors
+    /// [`StoreError::Locked`] if the store lacks the key of a sensitive value.
+    pub fn draft(&self, fetched: &Fetched, subject: &Subject, entry: &DraftEntry) -> Result<Option<Draft>, StoreError> {
+        let Some(item) = fetched.item(&Key::Draft(subject.clone(), entry.number)) else { return Ok(None) };
+        let content = self.content(Attributes::of(item).binary(BODY)?, entry.hash)?;
+        Ok(Some(Draft { entry: entry.clone(), content }))
+    }
+}

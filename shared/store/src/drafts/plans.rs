@@ -1,0 +1,55 @@
+//! Creating and removing a draft.
+
+use super::items::DRAFTS_REVISION;
+use crate::protocol::guards::PlanName;
+use crate::protocol::key::Key;
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::subjects::head::REVISION;
+use crate::subjects::seen::Seen;
+use crate::table::attributes::binary;
+use crate::table::{Change, Test};
+use crate::versions::row::BODY;
+use crate::{Body, DraftEntry, DraftList, DraftNumber};
+use registrar_model::Subject;
+
+/// The transaction that adds a draft to the list that was read.
+pub fn add_draft(seen: Seen<'_>, read: &DraftList, entry: &DraftEntry, body: &Body) -> Plan {
+    let mut plan = beside(seen);
+    let mut list = DraftList { last: entry.number, ..read.clone() };
+    list.entries.push(entry.clone());
+    write_list(&mut plan, seen.subject, list);
+    let item = vec![(BODY, binary(body.0.clone()))];
+    plan.push(Key::Draft(seen.subject.clone(), entry.number), Change::Put(item), Vec::new());
+    plan
+}
+
+/// The transaction that removes a draft and makes no version.
+pub fn remove_draft(seen: Seen<'_>, read: &DraftList, number: DraftNumber) -> Plan {
+    let mut plan = beside(seen);
+    take_draft(&mut plan, seen.subject, read, number);
+    plan
+}
+
+/// Makes a transaction remove a draft of the list that was read. It adds two actions.
+pub fn take_draft(plan: &mut Plan, subject: &Subject, read: &DraftList, number: DraftNumber) {
+    let mut list = read.clone();
+    list.entries.retain(|entry| entry.number != number);
+    write_list(plan, subject, list);
+    plan.push(Key::Draft(subject.clone(), number), Change::Delete, Vec::new());
+}
+
+/// The head is checked and not written, so that a draft makes no registration start again.
+fn beside(seen: Seen<'_>) -> Plan {
+    let mut plan = Plan::new(PlanName::SetDrafts);
+    let guard = Guard::new(GuardName::HeadRevision, Test::Counts(REVISION, seen.head.revision));
+    plan.push(Key::Head(seen.subject.clone()), Change::Check, vec![guard]);
+    seen.settings.iter().for_each(|settings| settings.check(&mut plan));
+    plan
+}
+
+/// `list` still has the revision that was read.
+fn write_list(plan: &mut Plan, subject: &Subject, mut list: DraftList) {
+    let guard = Guard::new(GuardName::DraftsRevision, Test::Counts(DRAFTS_REVISION, list.revision));
+    list.revision += 1;
+    plan.push(Key::Drafts(subject.clone()), list.put(), vec![guard]);
+}

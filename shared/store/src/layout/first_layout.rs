@@ -1,0 +1,171 @@
+//! What becomes of each item of layout 1. The last write for an item is the one that makes it an item of layout 2.
+
+use crate::protocol::key::{Key, NAME_END, Scope, fnv1a, unescape};
+use crate::references::intent::{INTENT, Intent, IntentId};
+use crate::references::key::PIN_PREFIX;
+use crate::references::pin::Pin;
+use crate::schemas::item::CHUNKS;
+use crate::schemas::key::USAGE_PREFIX;
+use crate::settings::item::GLOBAL_CONFIG;
+use crate::settings::key::CONFIG_SK;
+use crate::settings::large::Placed;
+use crate::subjects::directory;
+use crate::subjects::directory::ALIAS;
+use crate::subjects::head::{ASSOCIATIONS, CONFIG, INCOMING_REFERENCES_REVISION, REVISION, TOTAL};
+use crate::subjects::key::HEAD;
+use crate::table::attributes::{Attributes, binary, number, text};
+use crate::table::{Address, Change, Edit, Item, Write};
+use crate::versions::key::VERSION_PREFIX;
+use crate::versions::row::{BODY, ID, VersionRow, WRITTEN};
+use crate::{Store, StoreError};
+use registrar_model::{ContextName, SchemaId, Subject, Version};
+
+/// The counts of references of layout 1, in rows and in heads.
+const COUNTS: [&str; 2] = ["rf", "ir"];
+const CHUNK_PREFIX: &str = "C#";
+
+/// An item, and the writes that it needs.
+struct Old<'a> {
+    address: &'a Address,
+    item: &'a Item,
+    others: Vec<Write>,
+    edits: Vec<Edit>,
+    goes: bool,
+}
+
+impl Store {
+    /// The writes that upgrade an item. Made for an item of layout 2, they change nothing.
+    pub(super) async fn upgraded(&self, address: &Address, item: &Item) -> Result<Vec<Write>, StoreError> {
+        let mut old = Old { address, item, others: Vec::new(), edits: Vec::new(), goes: false };
+        let parts: Vec<String> = address.pk.split('/').map(unescape).collect();
+        let [first, kind, name] = &parts[..] else { return Ok(Vec::new()) };
+        match (ContextName::parse(first), kind.as_str()) {
+            (Some(context), "S") => self.of_subject(&mut old, &Subject::new(context, name)).await?,
+            (Some(context), "I") => {
+                let id = name.parse().ok().and_then(SchemaId::new).ok_or_else(|| old.unknown())?;
+                self.of_id(&mut old, &context, id).await?;
+            }
+            (Some(context), "F") => old.name_chunks(&context, old.attributes().number(ID)?),
+            (None, _) if first == "CFG" && address.sk != CONFIG_SK => {
+                old.move_configs(&Key::ScopeConfig(ContextName::parse(kind).map_or(Scope::Shared, Scope::Context)))?;
+            }
+            _ => {}
+        }
+        Ok(old.writes())
+    }
+
+    async fn of_subject(&self, old: &mut Old<'_>, subject: &Subject) -> Result<(), StoreError> {
+        let sk = &old.address.sk;
+        old.edits.extend(COUNTS.into_iter().filter(|name| old.item.get(name).is_some()).map(Edit::Remove));
+        // A hint of a referrer. The row of the referrer makes a pin.
+        old.goes = sk.starts_with(PIN_PREFIX) && !sk.contains(NAME_END);
+        if sk.starts_with(VERSION_PREFIX) {
+            return old.pin_targets(subject);
+        }
+        if sk != HEAD {
+            return Ok(());
+        }
+        if old.attributes().count(ASSOCIATIONS)? > 0 {
+            old.write(&Key::Associated(subject.clone()), directory::put_live());
+        }
+        if old.attributes().count(TOTAL)? > 0 && !subject.context().is_default() {
+            old.write(&Key::Namesake(subject.clone()), Change::Put(Vec::new()));
+        }
+        // The directory has the alias, so no key for sealed values is needed.
+        if old.move_configs(&Key::SubjectConfig(subject.clone()))?
+            && let Some(entry) = self.get(&Key::Directory(subject.clone())).await?
+        {
+            old.edits.extend(
+                Attributes::of(&entry).optional_text(ALIAS)?.map(|alias| Edit::Set(ALIAS, text(alias.to_owned()))),
+            );
+        }
+        Ok(())
+    }
+
+    async fn of_id(&self, old: &mut Old<'_>, context: &ContextName, id: SchemaId) -> Result<(), StoreError> {
+        let sk = &old.address.sk;
+        old.name_chunks(context, id.get());
+        if let Some(usage) = sk.strip_prefix(USAGE_PREFIX).filter(|usage| !usage.contains(NAME_END)) {
+            let (name, version) = usage.rsplit_once('#').ok_or_else(|| old.unknown())?;
+            let version = version.parse().ok().and_then(Version::new).ok_or_else(|| old.unknown())?;
+            let put = Change::Put(vec![(WRITTEN, number(old.attributes().count(WRITTEN)?))]);
+            old.write(&Key::Usage(Subject::new(context.clone(), unescape(name)), id, version), put);
+            old.goes = true;
+        }
+        if let Some(chunk) = sk.strip_prefix(CHUNK_PREFIX) {
+            let hash = self.fetch([Key::Schema(context.clone(), id)]).await?.schema_hash(context, id)?;
+            let (hash, chunk) = hash.zip(chunk.parse().ok()).ok_or_else(|| old.unknown())?;
+            let put = Change::Put(vec![(BODY, binary(old.attributes().binary(BODY)?))]);
+            old.write(&Key::Chunk(hash, intent_for(context.as_str(), id.get()), chunk), put);
+            old.goes = true;
+        }
+        Ok(())
+    }
+}
+
+impl<'a> Old<'a> {
+    fn attributes(&self) -> Attributes<'a> {
+        Attributes::of(self.item)
+    }
+
+    fn unknown(&self) -> StoreError {
+        StoreError::Broken(format!("{:?} is no item of layout 1", self.address))
+    }
+
+    fn write(&mut self, key: &Key, change: Change) {
+        self.others.push(Write { address: key.address(), change, tests: Vec::new() });
+    }
+
+    fn writes(mut self) -> Vec<Write> {
+        if self.goes || !self.edits.is_empty() {
+            let change = if self.goes { Change::Delete } else { Change::Update(self.edits) };
+            self.others.push(Write { address: self.address.clone(), change, tests: Vec::new() });
+        }
+        self.others
+    }
+
+    fn name_chunks(&mut self, context: &ContextName, id: u32) {
+        if self.item.get(CHUNKS).is_some() && self.item.get(INTENT).is_none() {
+            self.edits.push(Edit::Set(INTENT, intent_for(context.as_str(), id).value()));
+        }
+    }
+
+    fn pin_targets(&mut self, subject: &Subject) -> Result<(), StoreError> {
+        let mut row = VersionRow::decode(self.item)?;
+        if row.targets.is_empty() || row.intent.is_some() {
+            return Ok(());
+        }
+        let intent = *row.intent.insert(intent_for(&subject.to_string(), row.version.get()));
+        for pin in Intent::of_row(subject, &row).iter().flat_map(Intent::pins) {
+            self.write(&pin, Pin::put(subject, row.version));
+        }
+        // Layout 1 did not tell a head of references within its subject.
+        if row.targets.iter().any(|target| target.subject == *subject) {
+            self.write(
+                &Key::Head(subject.clone()),
+                Change::Update(vec![Edit::Set(INCOMING_REFERENCES_REVISION, number(1))]),
+            );
+        }
+        self.edits.push(Edit::Set(INTENT, intent.value()));
+        Ok(())
+    }
+
+    /// Returns whether the configurations are large enough to move.
+    fn move_configs(&mut self, to: &Key) -> Result<bool, StoreError> {
+        let mut configs = Vec::new();
+        for name in [CONFIG, GLOBAL_CONFIG] {
+            configs.extend(self.attributes().optional_binary(name)?.map(|bytes| (name, bytes.to_vec())));
+        }
+        let Placed { inline, apart } = Placed::of(configs, self.attributes().count(REVISION)?);
+        let Some(apart) = apart else { return Ok(false) };
+        self.write(to, apart);
+        self.edits.extend([CONFIG, GLOBAL_CONFIG].map(Edit::Remove));
+        self.edits.extend(inline.into_iter().map(|(name, value)| Edit::Set(name, value)));
+        Ok(true)
+    }
+}
+
+/// The same in every run, and older than any intent of a registration.
+fn intent_for(name: &str, number: u32) -> IntentId {
+    IntentId(u128::from(fnv1a(name.as_bytes())) << u32::BITS | u128::from(number))
+}

@@ -1,0 +1,108 @@
+//! The table itself: its creation, and the number of its layout.
+
+mod first_layout;
+mod upgrade;
+
+use crate::protocol::key::{COPIES, Key, Scope};
+use crate::search::coverage;
+use crate::table::attributes::{Attributes, number};
+use crate::table::{Change, Item, Outcome, Test, Value, Write};
+use crate::{Store, StoreError, census};
+use registrar_model::ContextName;
+
+/// The layout that this version reads and writes.
+pub const LAYOUT: u64 = 2;
+pub(crate) const NUMBER: &str = "layout";
+/// How many parts of the table an upgrade has done; absent once it has ended.
+pub(crate) const UPGRADED: &str = "up";
+
+/// The state of a table that this version can use or upgrade.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Layout {
+    /// It has the layout of this version, or is empty.
+    Current,
+    /// It has layout 1, or its upgrade has not ended.
+    Outdated,
+}
+
+impl Store {
+    /// Creates the table if it is missing, and waits until it can be used.
+    pub async fn create_table(&self) -> Result<(), StoreError> {
+        self.retry_call(|| self.shared.table.create()).await?;
+        Ok(self.retry_call(|| self.shared.table.ready()).await?)
+    }
+
+    /// Checks that this version can read the table: one read, which also opens the connection. An empty table has no
+    /// layout yet; with `write_if_absent` it gets one.
+    pub async fn check_layout(&self, write_if_absent: bool) -> Result<(), StoreError> {
+        match self.layout(write_if_absent).await? {
+            Layout::Current => Ok(()),
+            Layout::Outdated => Err(StoreError::Broken(format!(
+                "the data have layout 1, or their upgrade has not ended; this version of registrar reads layout {LAYOUT}: \
+                 stop all processes of registrar 0.1.0, then run `registrar upgrade`"
+            ))),
+        }
+    }
+
+    /// As [`Store::check_layout`], but a table that can be upgraded is no error.
+    pub async fn layout(&self, write_if_absent: bool) -> Result<Layout, StoreError> {
+        if let Some(item) = self.get(&Key::Layout).await? {
+            return decode(&item);
+        }
+        if !write_if_absent || (self.is_unused().await? && self.send_writes(first_items()).await? == Outcome::Committed)
+        {
+            return Ok(Layout::Current);
+        }
+        // Another process was first. Or a function of 0.1.0 has written data although it could not write the layout at its start.
+        self.get(&Key::Layout).await?.as_ref().map_or(Ok(Layout::Outdated), decode)
+    }
+
+    /// A schema has left a counter in the default context, or the record of another one.
+    async fn is_unused(&self) -> Result<bool, StoreError> {
+        Ok(self.counters(&ContextName::default_context()).await?.is_empty() && self.contexts().await?.is_empty())
+    }
+}
+
+fn first_items() -> Vec<Write> {
+    let absent = |key: Key, change| Write { address: key.address(), change, tests: vec![Test::Absent] };
+    let layout = absent(Key::Layout, Change::Put(vec![attribute(), coverage::complete()]));
+    guard_items()
+        .map(|key| absent(key, Change::Put(vec![attribute()])))
+        .chain([layout, absent(Key::CensusBase, census::first_base())])
+        .collect()
+}
+
+/// The items of which every transaction checks one.
+pub(crate) fn guard_items() -> impl Iterator<Item = Key> {
+    (0..COPIES).map(|copy| Key::Settings(Scope::Shared, copy))
+}
+
+pub(crate) fn attribute() -> (&'static str, Value<'static>) {
+    (NUMBER, number(LAYOUT))
+}
+
+/// The condition on a guard item.
+pub(crate) fn test() -> Test {
+    Test::Is(NUMBER, number(LAYOUT))
+}
+
+/// Whether a guard item has the layout number. Another number is an error.
+pub(crate) fn is_in_guard(item: &Attributes<'_>) -> Result<bool, StoreError> {
+    match item.optional_number(NUMBER)? {
+        None => Ok(false),
+        Some(LAYOUT) => Ok(true),
+        Some(found) => Err(unknown(found)),
+    }
+}
+
+pub(crate) fn decode(item: &Item) -> Result<Layout, StoreError> {
+    match Attributes::of(item).number(NUMBER)? {
+        LAYOUT if item.get(UPGRADED).is_none() => Ok(Layout::Current),
+        1 | LAYOUT => Ok(Layout::Outdated),
+        found => Err(unknown(found)),
+    }
+}
+
+fn unknown(found: u64) -> StoreError {
+    StoreError::Broken(format!("the data have layout {found}, this version of registrar reads layout {LAYOUT}"))
+}

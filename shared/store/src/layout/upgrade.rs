@@ -1,0 +1,105 @@
+//! The upgrade of a table from layout 1 (`docs/internals/storage.md`, "Layouts").
+//!
+//! It scans the table part by part. The layout item says how far it has come, and each change of an item may be repeated, so
+//! it can be stopped at any moment and started again.
+
+use super::{Layout, NUMBER, UPGRADED};
+use crate::protocol::key::Key;
+use crate::table::attributes::{Attributes, number, text};
+use crate::table::{Address, Change, Edit, Item, Outcome, Test, Write, limits};
+use crate::{Store, StoreError, layout};
+
+/// The address after which the scan goes on.
+const AFTER_PK: &str = "ap";
+const AFTER_SK: &str = "ak";
+/// Most bytes that one transaction brings. With the items of a part, which it may change, that is under 4 MB.
+const GROUP_BYTES: usize = 1 << 20;
+
+impl Store {
+    /// Brings the table to the current layout, `part` items at a time. `progress` gets the number of items that each part had.
+    /// No process of registrar 0.1.0 may use the table. Several upgrades at a time do no harm.
+    ///
+    /// # Errors
+    /// [`StoreError::Broken`] for a newer layout, or an item that cannot be read.
+    pub async fn upgrade(&self, part: usize, mut progress: impl FnMut(usize)) -> Result<(), StoreError> {
+        loop {
+            match self.get(&Key::Layout).await? {
+                Some(item) if layout::decode(&item)? == Layout::Current => return Ok(()),
+                Some(item) if item.get(UPGRADED).is_some() => progress(self.upgrade_part(&item, part).await?),
+                _ => self.begin_upgrade().await?,
+            }
+        }
+    }
+
+    /// From here on no version starts on the table, and no plan commits: the guard items have a number that none reads.
+    async fn begin_upgrade(&self) -> Result<(), StoreError> {
+        let begun = Change::Put(vec![layout::attribute(), (UPGRADED, number(0))]);
+        let mut writes = number_guards(0);
+        writes.push(layout_item(begun, Test::NotReached(NUMBER, layout::LAYOUT)));
+        self.send_writes(writes).await.map(drop)
+    }
+
+    /// Every transaction checks that no other upgrade has ended this part.
+    async fn upgrade_part(&self, state: &Item, part: usize) -> Result<usize, StoreError> {
+        let (done, after) = position(state)?;
+        let still_here = |change| layout_item(change, Test::Is(UPGRADED, number(done)));
+        let scanned = self.retry_call(|| self.shared.table.scan(after.as_ref(), part)).await?;
+        let mut writes = Vec::new();
+        for (address, item) in &scanned.items {
+            writes.extend(self.upgraded(address, item).await?);
+        }
+        for mut group in groups(writes) {
+            group.push(still_here(Change::Check));
+            if self.send_writes(group).await? == Outcome::Overtaken {
+                return Ok(0);
+            }
+        }
+        let (mut state, mut writes) = (vec![layout::attribute()], Vec::new());
+        match scanned.next {
+            Some(Address { pk, sk }) => {
+                state.extend([(UPGRADED, number(done + 1)), (AFTER_PK, text(pk)), (AFTER_SK, text(sk))]);
+            }
+            None => writes = number_guards(layout::LAYOUT),
+        }
+        writes.push(still_here(Change::Put(state)));
+        self.send_writes(writes).await?;
+        Ok(scanned.items.len())
+    }
+}
+
+fn position(state: &Item) -> Result<(u64, Option<Address>), StoreError> {
+    let state = Attributes::of(state);
+    let after = state.optional_text(AFTER_PK)?.zip(state.optional_text(AFTER_SK)?);
+    Ok((state.number(UPGRADED)?, after.map(|(pk, sk)| Address { pk: pk.to_owned(), sk: sk.to_owned() })))
+}
+
+fn layout_item(change: Change, test: Test) -> Write {
+    Write { address: Key::Layout.address(), change, tests: vec![test] }
+}
+
+fn number_guards(layout: u64) -> Vec<Write> {
+    let change = Change::Update(vec![Edit::Set(NUMBER, number(layout))]);
+    layout::guard_items()
+        .map(|key| Write { address: key.address(), change: change.clone(), tests: Vec::new() })
+        .collect()
+}
+
+/// The writes in their order, as transactions that each have room for one more.
+fn groups(writes: Vec<Write>) -> Vec<Vec<Write>> {
+    let mut groups: Vec<Vec<Write>> = Vec::new();
+    let mut bytes = 0;
+    for write in writes {
+        let size = limits::write_bytes(&write);
+        bytes += size;
+        let has_room = |group: &[Write]| {
+            group.len() + 1 < limits::MAX_ACTIONS && group.iter().all(|other| other.address != write.address)
+        };
+        if let Some(group) = groups.last_mut().filter(|group| bytes <= GROUP_BYTES && has_room(group)) {
+            group.push(write);
+        } else {
+            bytes = size;
+            groups.push(vec![write]);
+        }
+    }
+    groups
+}

@@ -1,0 +1,140 @@
+//! Sending a plan: one transaction, repeated unchanged until its outcome is known.
+
+use super::guards::{PlanName, ProtocolGuard, ProtocolStep};
+use super::key::{Key, Scope};
+use super::plan::{Action, Guard, Plan};
+use super::retry_budget::NoAnswer;
+use crate::table::attributes::number;
+use crate::table::{Change, Fault, Outcome, Transaction, Write, limits};
+use crate::versions::row::WRITTEN;
+use crate::{AuditEvent, COPIES, Store, StoreError, layout};
+use std::sync::Arc;
+
+/// A transaction, and what its earlier sends have shown.
+struct Sending {
+    transaction: Arc<Transaction>,
+    /// For each write, whether a conflict on its item means that the plan is probably outdated.
+    decisive: Vec<bool>,
+    /// The scope whose settings the transaction changes.
+    scope: Option<Scope>,
+    conflicts: u32,
+    /// Whether a send may have taken effect.
+    is_undecided: bool,
+}
+
+impl Store {
+    /// Commits a plan, or learns that another writer was first. After throttling it is sent again. If an answer is lost, it is
+    /// sent again with the same token, so the plan takes effect at most once. Pins that it gives back are removed afterwards.
+    ///
+    /// # Errors
+    /// [`StoreError::OutcomeUnknown`] if the time is over and the plan may have taken effect.
+    pub async fn commit(&self, mut plan: Plan) -> Result<Outcome, StoreError> {
+        let released = std::mem::take(&mut plan.released);
+        for action in &mut plan.actions {
+            // The name of such an intent is as old as its version. With this time it does not count as abandoned.
+            if let (Key::Intent(..), Change::Put(item)) = (&action.key, &mut action.change) {
+                item.push((WRITTEN, number(self.runtime().now_millis())));
+            }
+        }
+        let events = self.add_events(&mut plan);
+        plan.count(self.runtime().now_millis());
+        let counts = plan.counts;
+        let outcome = self.send_plan(plan).await?;
+        if outcome == Outcome::Committed {
+            self.count_commit(counts);
+            events.iter().for_each(AuditEvent::log);
+            for intent in &released {
+                // The change is complete without this, so the client gets its answer.
+                if let Err(error) = Box::pin(self.remove_intent(intent)).await {
+                    tracing::warn!(%error, "pins are left for a later registration to clear");
+                }
+            }
+        }
+        Ok(outcome)
+    }
+
+    /// Sends a plan under the condition that the table has the layout of this program.
+    pub(crate) async fn send_plan(&self, plan: Plan) -> Result<Outcome, StoreError> {
+        let Plan { name, mut actions, has_layout, held_until, .. } = plan;
+        let guard = self.guard_in(&mut actions);
+        let decisive = actions.iter().map(is_decisive).collect();
+        let scope = actions.iter().find_map(changed_scope);
+        let mut writes: Vec<Write> = actions.into_iter().map(|action| self.write(name, action)).collect();
+        writes[guard].tests.push(layout::test());
+        self.yield_until(held_until).await;
+        let outcome = self.send(Sending { decisive, scope, ..self.sending(writes)? }).await?;
+        if outcome == Outcome::Overtaken && !has_layout {
+            // The next attempt would not notice another layout by its own reads.
+            Box::pin(self.check_layout(true)).await?;
+        }
+        Ok(outcome)
+    }
+
+    /// Sends writes that make or change the layout.
+    pub(crate) async fn send_writes(&self, writes: Vec<Write>) -> Result<Outcome, StoreError> {
+        self.send(self.sending(writes)?).await
+    }
+
+    /// The position of a guard item among the actions. A plan that consults no settings gets a check of any copy.
+    fn guard_in(&self, actions: &mut Vec<Action>) -> usize {
+        actions.iter().position(|action| matches!(action.key, Key::Settings(Scope::Shared, _))).unwrap_or_else(|| {
+            let copy = self.runtime().entropy.next().to_le_bytes()[0] % COPIES;
+            actions.push(Action { key: Key::Settings(Scope::Shared, copy), change: Change::Check, guards: Vec::new() });
+            actions.len() - 1
+        })
+    }
+
+    fn sending(&self, writes: Vec<Write>) -> Result<Sending, StoreError> {
+        limits::check_writes(&writes)?;
+        let transaction = Arc::new(Transaction { writes, token: self.runtime().token() });
+        Ok(Sending { transaction, decisive: Vec::new(), scope: None, conflicts: 0, is_undecided: false })
+    }
+
+    async fn send(&self, sending: Sending) -> Result<Outcome, StoreError> {
+        self.before_write().await?;
+        let sent =
+            self.retry_call_with(sending, |mut sending| async move { (self.send_once(&mut sending).await, sending) });
+        let outcome = sent.await.map_err(NoAnswer::of_change)?;
+        if outcome == Outcome::Committed {
+            self.deadline.renew(self.runtime().now());
+        }
+        Ok(outcome)
+    }
+
+    async fn send_once(&self, sending: &mut Sending) -> Result<Outcome, Fault> {
+        if !self.enabled(ProtocolStep::SameToken) {
+            Arc::make_mut(&mut sending.transaction).token = self.runtime().token();
+        }
+        let answer = self.shared.table.commit(&sending.transaction).await;
+        sending.is_undecided |= matches!(answer, Err(Fault::Lost(_)));
+        let Err(Fault::Conflict(busy)) = &answer else { return answer };
+        // A cancelled transaction costs as much as one that commits, and a read much less.
+        if !sending.is_undecided && busy.iter().any(|&at| sending.decisive.get(at) == Some(&true)) {
+            return Ok(Outcome::Overtaken);
+        }
+        sending.conflicts += 1;
+        if let Some(scope) = sending.scope.as_ref().filter(|_| sending.conflicts > 1) {
+            Box::pin(self.hold(scope)).await;
+        }
+        answer
+    }
+
+    pub(crate) fn write(&self, plan: PlanName, action: Action) -> Write {
+        let is_kept = |guard: &Guard| !self.shared.dropped.contains(&ProtocolGuard::Guard(plan, guard.name));
+        let tests = action.guards.into_iter().filter(is_kept).map(|guard| guard.test).collect();
+        Write { address: action.key.address(), change: action.change, tests }
+    }
+}
+
+/// The writer of a head makes the plan fail. So does the writer of a fingerprint, or it makes a share that spares the plan
+/// that item.
+fn is_decisive(action: &Action) -> bool {
+    matches!(action.key, Key::Head(_) | Key::Fingerprint(..)) && !matches!(action.change, Change::Check)
+}
+
+fn changed_scope(action: &Action) -> Option<Scope> {
+    match action {
+        Action { key: Key::Settings(scope, _), change: Change::Put(_), .. } => Some(scope.clone()),
+        _ => None,
+    }
+}

@@ -1,0 +1,319 @@
+//! Where each item lives (`docs/internals/storage.md`). The `key.rs` of each kind of item makes its partition and sort keys.
+//!
+//! `%`, `/` and `#` in names are escaped, so no subject or context can form another's key. Keys of a context start
+//! with its dot; the few global ones do not.
+
+use crate::access::key::{KEY_USES_PK, KEYS_PK, POLICY_PK, epoch_pk, key_copy_pk};
+use crate::associations::key::{
+    NAMESPACES_PK, associated_pk, association_sk, by_name_sk, by_namespace_sk, namespace_pk, namespace_sk,
+    resource_name_pk, resource_pk,
+};
+use crate::audit::key::{event_sk, events_copied_pk, events_pk};
+use crate::census::key::{BASE_SK, census_pk, census_sk};
+use crate::contexts::key::CONTEXTS_PK;
+use crate::drafts::key::{DRAFTS, draft_sk};
+use crate::key_registry::key::{KEKS_PK, dek_sk, deks_pk};
+use crate::references::intent::IntentId;
+use crate::references::key::{intent_pk, pin_sk};
+use crate::references::pin::PinKey;
+use crate::schemas::key::{
+    chunk_pk, counter_pk, counter_sk, fingerprint_pk, guid_pk, guid_sk, other_id_sk, schema_pk, share_pk, usage_prefix,
+};
+use crate::search::key::{search_hint_sk, search_hints_pk};
+use crate::settings::key::{CONFIG_SK, settings_pk};
+use crate::subjects::key::{HEAD, directory_pk, directory_prefix, namesake_pk, shard_of, subject_pk};
+use crate::table::{Address, limits};
+use crate::versions::key::{VERSION_PREFIX, lookup_sk};
+use crate::{DraftNumber, EventId, KeyId};
+use registrar_model::{
+    AssociationType, ContextName, DekName, Guid, KekName, Resource, SchemaId, Sha256Hash, Subject, Version,
+};
+use std::borrow::Cow;
+
+/// How many identical copies of a scope's settings there are: registrations check one each, so that they do not
+/// conflict with each other on a single item.
+pub const COPIES: u8 = 16;
+
+/// Partitions of the directory of a context, of the intents, and of the census.
+pub(crate) const SHARDS: u8 = 4;
+
+/// The part of the registry that a settings item is for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Scope {
+    /// The top level and `.__GLOBAL`, two parts of one item.
+    Shared,
+    /// Any other context.
+    Context(ContextName),
+}
+
+impl Scope {
+    /// The scope that settings for a whole context live in.
+    pub fn of(context: &ContextName) -> Self {
+        if context.is_default() || context.is_global() { Self::Shared } else { Self::Context(context.clone()) }
+    }
+
+    /// The copy that operations on `subject` look at.
+    pub fn copy_for(subject: &Subject) -> u8 {
+        let hash = fnv1a(subject.to_string().as_bytes());
+        u8::try_from(hash % u64::from(COPIES)).unwrap_or_default()
+    }
+}
+
+/// The address of one item.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[allow(missing_docs, reason = "`items` and docs/internals/storage.md say what each item holds")]
+pub enum Key {
+    Head(Subject),
+    Version(Subject, Version),
+    Lookup(Subject, Sha256Hash),
+    /// The tokens of a content of a subject, under the hash of its lookup row.
+    SearchHint(Subject, Sha256Hash),
+    /// That a schema may refer to a version.
+    Pin(PinKey),
+    /// What a registration writes beside its transaction, by the subject of the registration.
+    Intent(Subject, IntentId),
+    /// One copy of the guard item of a scope.
+    Settings(Scope, u8),
+    /// The configurations of a scope, if they are too large for its guard items.
+    ScopeConfig(Scope),
+    /// The configuration of a subject, if it is too large for its head.
+    SubjectConfig(Subject),
+    /// The list of the drafts of a subject.
+    Drafts(Subject),
+    /// The content of one of them.
+    Draft(Subject, DraftNumber),
+    Schema(ContextName, SchemaId),
+    Chunk(Sha256Hash, IntentId, u16),
+    Usage(Subject, SchemaId, Version),
+    Fingerprint(ContextName, Sha256Hash),
+    /// A second id of a content, given by IMPORT.
+    OtherId(ContextName, Sha256Hash, SchemaId),
+    /// The uses of a content by the subjects of one copy ([`Scope::copy_for`]).
+    Share(ContextName, Sha256Hash, u8),
+    Guid(Guid, ContextName, SchemaId),
+    Directory(Subject),
+    /// A subject in the list of those that have associations.
+    Associated(Subject),
+    /// That a subject outside the default context has had a version, by its name.
+    Namesake(Subject),
+    Context(ContextName),
+    /// How far the ids of a range have come, by its first id.
+    Counter(ContextName, SchemaId),
+    /// A resource's associations, by its id.
+    Resource(String),
+    /// The same, by name and namespace.
+    ResourceByName(Resource),
+    /// The same, by namespace and name.
+    ResourceByNamespace(Resource),
+    /// A namespace that may have resources.
+    Namespace(String),
+    /// One association, beside the head of its subject.
+    Association(Subject, String, AssociationType),
+    /// A KEK of the key registry.
+    Kek(KekName),
+    /// All versions of a DEK.
+    Dek(DekName),
+    /// A key of a principal in the list of all.
+    ListedKey(KeyId),
+    /// One of the copies that requests read.
+    KeyCopy(KeyId, u8),
+    /// The day of its last use.
+    KeyUse(KeyId),
+    Policy,
+    /// One copy of the policy's epoch.
+    Epoch(u8),
+    /// An audit event beside its subject.
+    Event(Subject, EventId),
+    /// The same event among those of all subjects.
+    EventByTime(EventId),
+    /// How far the events are copied to the sink of this name.
+    EventsCopied(String),
+    /// One counter of subjects, versions and schemas.
+    Census(u8),
+    /// The numbers that the counters lack.
+    CensusBase,
+    /// One shard of the numbers that processes of 0.1.0 save.
+    OldCensus(u8),
+    Layout,
+}
+
+impl Key {
+    /// The share of a content that counts for a subject.
+    pub fn share(subject: &Subject, hash: Sha256Hash) -> Self {
+        Self::Share(subject.context().clone(), hash, Scope::copy_for(subject))
+    }
+
+    /// The partition key.
+    pub fn pk(&self) -> String {
+        match self {
+            Self::Head(subject)
+            | Self::Version(subject, _)
+            | Self::Lookup(subject, _)
+            | Self::SubjectConfig(subject)
+            | Self::Drafts(subject)
+            | Self::Draft(subject, _)
+            | Self::Event(subject, _)
+            | Self::Association(subject, ..) => subject_pk(subject),
+            Self::Pin(pin) => subject_pk(&pin.target),
+            Self::Intent(subject, _) => intent_pk(shard_of(subject)),
+            Self::ScopeConfig(scope) => settings_pk(scope, 0),
+            Self::Chunk(hash, intent, number) => chunk_pk(*hash, *intent, *number),
+            Self::Share(context, hash, copy) => share_pk(context, *hash, *copy),
+            Self::Associated(subject) => associated_pk(subject.context()),
+            Self::Namesake(subject) => namesake_pk(subject.name()),
+            Self::Settings(scope, copy) => settings_pk(scope, *copy),
+            Self::Schema(context, id) => schema_pk(context, *id),
+            Self::Usage(subject, id, _) => schema_pk(subject.context(), *id),
+            Self::Fingerprint(context, hash) | Self::OtherId(context, hash, _) => fingerprint_pk(context, *hash),
+            Self::Guid(guid, ..) => guid_pk(*guid),
+            Self::Directory(subject) => directory_pk(subject.context(), shard_of(subject)),
+            Self::SearchHint(subject, _) => search_hints_pk(subject.context(), shard_of(subject)),
+            Self::Context(_) => CONTEXTS_PK.to_owned(),
+            Self::Counter(context, _) => counter_pk(context),
+            Self::Resource(id) => resource_pk(id),
+            Self::ResourceByName(resource) => resource_name_pk(&resource.name),
+            Self::ResourceByNamespace(resource) => namespace_pk(&resource.namespace),
+            Self::Namespace(_) => NAMESPACES_PK.to_owned(),
+            Self::Kek(_) => KEKS_PK.to_owned(),
+            Self::Dek(name) => deks_pk(&name.kek),
+            Self::ListedKey(_) => KEYS_PK.to_owned(),
+            Self::KeyCopy(id, copy) => key_copy_pk(*id, *copy),
+            Self::KeyUse(_) => KEY_USES_PK.to_owned(),
+            Self::Policy => POLICY_PK.to_owned(),
+            Self::Epoch(copy) => epoch_pk(*copy),
+            Self::EventByTime(id) => events_pk(id.shard()),
+            Self::EventsCopied(sink) => events_copied_pk(sink),
+            Self::Census(counter) => census_pk(counter % SHARDS),
+            Self::CensusBase => census_pk(0),
+            Self::OldCensus(shard) => census_pk(*shard),
+            Self::Layout => "META".to_owned(),
+        }
+    }
+
+    /// Both keys.
+    pub fn address(&self) -> Address {
+        Address { pk: self.pk(), sk: self.sk() }
+    }
+
+    /// The address, if an item can have it: a longer name than the table takes names nothing.
+    pub(crate) fn possible_address(&self) -> Option<Address> {
+        Some(self.address()).filter(|address| limits::fits(&address.pk, &address.sk))
+    }
+
+    /// The sort key.
+    pub fn sk(&self) -> String {
+        match self {
+            Self::Head(_) => HEAD.to_owned(),
+            Self::Version(_, version) => numbered(VERSION_PREFIX, version.get()),
+            Self::Lookup(_, hash) => lookup_sk(*hash),
+            Self::Drafts(_) => DRAFTS.to_owned(),
+            Self::Draft(_, number) => draft_sk(*number),
+            Self::SearchHint(subject, hash) => search_hint_sk(subject, *hash),
+            Self::Pin(pin) => pin_sk(pin),
+            Self::Intent(_, intent) => intent.to_string(),
+            Self::ScopeConfig(_) | Self::SubjectConfig(_) => CONFIG_SK.to_owned(),
+            Self::Usage(subject, _, version) => numbered(&usage_prefix(subject), version.get()),
+            Self::Counter(_, first) => counter_sk(*first),
+            Self::OtherId(_, _, id) => other_id_sk(*id),
+            Self::Guid(_, context, id) => guid_sk(context, *id),
+            Self::Directory(subject) | Self::Associated(subject) => directory_prefix(subject.name()),
+            Self::Namesake(subject) => subject.context().as_str().to_owned(),
+            Self::Context(context) => context.as_str().to_owned(),
+            Self::ResourceByName(resource) => by_name_sk(resource),
+            Self::ResourceByNamespace(resource) => by_namespace_sk(resource),
+            Self::Namespace(namespace) => namespace_sk(namespace),
+            Self::Association(_, id, association_type) => association_sk(id, *association_type),
+            Self::Kek(name) => name.to_string(),
+            Self::Dek(name) => dek_sk(name),
+            Self::ListedKey(id) | Self::KeyUse(id) => id.to_string(),
+            Self::Event(_, id) | Self::EventByTime(id) => event_sk(*id),
+            Self::Census(counter) => census_sk(*counter),
+            Self::CensusBase => BASE_SK.to_owned(),
+            Self::KeyCopy(..)
+            | Self::Policy
+            | Self::Epoch(_)
+            | Self::EventsCopied(_)
+            | Self::Settings(..)
+            | Self::Schema(..)
+            | Self::Fingerprint(..)
+            | Self::Share(..)
+            | Self::Chunk(..)
+            | Self::Resource(_)
+            | Self::OldCensus(_)
+            | Self::Layout => "#".to_owned(),
+        }
+    }
+}
+
+/// Follows the name in the key of a usage. No stored name has a control character, so usages are in the order of the names.
+pub(crate) const NAME_END: &str = "\u{1}#";
+
+/// The number with ten digits, so that keys are in its order. `format!` takes longer for this than a read from the cache.
+fn numbered(prefix: &str, number: u32) -> String {
+    let digits = number.to_string();
+    [prefix, &"0000000000"[digits.len()..], &digits].concat()
+}
+
+/// FNV-1a: spreads names over copies and shards. Stored data depend on it, so it must never change.
+pub(crate) fn fnv1a(bytes: &[u8]) -> u64 {
+    bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, &byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
+}
+
+pub(crate) fn escape(name: &str) -> Cow<'_, str> {
+    if !name.bytes().any(|byte| matches!(byte, b'%' | b'/' | b'#')) {
+        return name.into();
+    }
+    name.replace('%', "%25").replace('/', "%2F").replace('#', "%23").into()
+}
+
+/// Undoes [`escape`].
+pub(crate) fn unescape(text: &str) -> String {
+    if !text.contains('%') {
+        return text.to_owned();
+    }
+    text.replace("%2F", "/").replace("%23", "#").replace("%25", "%")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_subject_forms_anothers_key() {
+        let names = ["a", "a/b", "a%2Fb", "a#b", "a%23b", "%", "%25", "", ".", ":.c:a", ":.c/S:a", ":.c%2FS:a"];
+        let mut keys: Vec<String> = names.iter().map(|name| Key::Head(Subject::parse(name)).pk()).collect();
+        keys.sort();
+        keys.dedup();
+        assert_eq!(keys.len(), names.len());
+    }
+
+    #[test]
+    fn escapes_are_undone() {
+        for name in ["a/b#c%d", "%25", "%252F", "plain", "", "%2F/"] {
+            assert_eq!(unescape(&escape(name)), name);
+        }
+    }
+
+    #[test]
+    fn keys_of_known_items() {
+        let subject = Subject::parse(":.c:a/b");
+        let version = Version::FIRST;
+        let id = SchemaId::new(7).unwrap();
+        let resource = Resource { name: "t".into(), namespace: "c".into(), id: "a/b".into() };
+        for (key, pk, sk) in [
+            (Key::Head(subject.clone()), ".c/S/a%2Fb", "!"),
+            (Key::Version(subject.clone(), version), ".c/S/a%2Fb", "V#0000000001"),
+            (Key::Usage(subject.clone(), id, version), ".c/I/7", "U#a/b\u{1}#0000000001"),
+            (Key::Settings(Scope::Shared, 3), "CFG//3", "#"),
+            (Key::Counter(ContextName::default_context(), SchemaId::FIRST), "./N", "#"),
+            (Key::Counter(ContextName::default_context(), id), "./N", "#0000000007"),
+            (Key::Resource("a/b".into()), "A/topic/a%2Fb", "#"),
+            (Key::ResourceByName(resource.clone()), "AN/topic/t", "c#a%2Fb"),
+            (Key::ResourceByNamespace(resource), "AS/topic/c", "t#a%2Fb"),
+            (Key::Namespace("c".into()), "AS", "=c"),
+            (Key::Association(subject.clone(), "a#b".into(), AssociationType::Key), ".c/S/a%2Fb", "A#a%23b#key"),
+        ] {
+            assert_eq!((key.pk().as_str(), key.sk().as_str()), (pk, sk));
+        }
+    }
+}

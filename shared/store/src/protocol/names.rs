@@ -1,0 +1,110 @@
+//! Ranges whose sort keys hold names.
+//!
+//! A table sorts by UTF-8, and Java by UTF-16. The two differ only between characters from U+E000 on. So keys that are equal
+//! up to such a character are read together, and sorted here.
+
+use crate::table::{Address, Found, Item, Range, limits};
+use crate::{Store, StoreError};
+use registrar_model::{NamePattern, java_order};
+use std::collections::VecDeque;
+
+/// The last character below U+E000.
+const LAST_REGULAR: char = '\u{D7FF}';
+/// Most items of one read: about a page of the table.
+const LONGEST_READ: usize = 16_384;
+
+/// The items of some ranges of one partition that are not taken yet.
+#[derive(Debug)]
+pub(crate) struct Names {
+    pk: String,
+    /// The next read of the current range; `None` after its last one.
+    unread: Option<Range>,
+    /// The keys of the ranges that follow.
+    later: VecDeque<NamePattern>,
+    /// The most items of the first read of a range.
+    first_limit: usize,
+    /// Only keys after this one count.
+    after: Option<String>,
+    /// Items in their final order. Those of one name are all here, or none of them.
+    pub(crate) ready: VecDeque<Item>,
+    /// Items that are sorted together with some that may follow.
+    held: Vec<Item>,
+}
+
+impl Names {
+    /// The items after a key. `keys` are in order and do not overlap. The first read of each range is for `expected` items, and
+    /// each further one for twice as many.
+    pub(crate) fn new(
+        pk: String,
+        keys: impl Iterator<Item = NamePattern>,
+        after: Option<String>,
+        expected: usize,
+    ) -> Self {
+        let is_passed = |keys: &NamePattern| {
+            after.as_ref().is_some_and(|after| !keys.matches(after) && java_order(after, keys.stem()).is_gt())
+        };
+        let later = keys.filter(|keys| !is_passed(keys) && limits::fits(&pk, keys.stem())).collect();
+        let first_limit = expected.saturating_add(1).min(LONGEST_READ);
+        Self { pk, unread: None, later, first_limit, after, ready: VecDeque::new(), held: Vec::new() }
+    }
+
+    pub(crate) fn needs_read(&self) -> bool {
+        self.ready.is_empty() && (self.unread.is_some() || !self.later.is_empty())
+    }
+
+    /// Reads until an item is ready or the last range ends.
+    pub(crate) async fn fill(&mut self, store: &Store) -> Result<(), StoreError> {
+        while self.needs_read() {
+            match self.unread.take().or_else(|| self.next_prefix()) {
+                Some(range) => self.read_range(store, range).await?,
+                None => Box::pin(self.read_single_keys(store)).await?,
+            }
+            self.release();
+        }
+        Ok(())
+    }
+
+    fn next_prefix(&mut self) -> Option<Range> {
+        let keys = self.later.pop_front_if(|keys| matches!(keys, NamePattern::Prefix(_)))?;
+        let after =
+            self.after.as_deref().map(start_for).filter(|start| keys.matches(start) && limits::fits(&self.pk, start));
+        Some(Range { after, limit: Some(self.first_limit), ..Range::all(self.pk.clone(), keys.stem()) })
+    }
+
+    async fn read_range(&mut self, store: &Store, range: Range) -> Result<(), StoreError> {
+        let items = store.query(range.clone()).await?;
+        if let Some(limit) = range.limit.filter(|&limit| items.len() >= limit) {
+            let after = items.last().map(|last| last.sort_key().to_owned());
+            self.unread = Some(Range { after, limit: Some((2 * limit).min(LONGEST_READ)), ..range });
+        }
+        self.held.extend(items);
+        Ok(())
+    }
+
+    async fn read_single_keys(&mut self, store: &Store) -> Result<(), StoreError> {
+        let keys = std::iter::from_fn(|| self.later.pop_front_if(|keys| matches!(keys, NamePattern::Exactly(_))));
+        let address = |key: NamePattern| Address { pk: self.pk.clone(), sk: key.stem().to_owned() };
+        let addresses: Vec<Address> = keys.take(self.first_limit.min(limits::MAX_READS)).map(address).collect();
+        self.held.extend(store.read_batch(&addresses).await?.into_iter().filter_map(Found::into_item));
+        Ok(())
+    }
+
+    fn release(&mut self) {
+        let open = self.unread.as_ref().and_then(|range| range.after.as_deref()).map(stem);
+        let complete = self.held.iter().rposition(|item| Some(stem(item.sort_key())) != open).map_or(0, |at| at + 1);
+        self.held[..complete].sort_by(|a, b| java_order(a.sort_key(), b.sort_key()));
+        let counts = |item: &Item| self.after.as_ref().is_none_or(|after| java_order(item.sort_key(), after).is_gt());
+        self.ready.extend(self.held.drain(..complete).filter(counts));
+    }
+}
+
+/// What keys that are read together have in common: all up to the end of the name, or up to a character from U+E000 on.
+fn stem(key: &str) -> &str {
+    key.split(|letter: char| letter > LAST_REGULAR || letter.is_control()).next().unwrap_or(key)
+}
+
+/// The key after which the table has all keys that Java sorts after this one.
+fn start_for(key: &str) -> String {
+    key.split_once(|letter| letter > LAST_REGULAR)
+        .map_or_else(|| key.to_owned(), |(stem, _)| format!("{stem}{LAST_REGULAR}"))
+}

@@ -1,0 +1,186 @@
+//! How long, and how often, an operation or a call is tried again.
+
+use super::deadline::Deadline;
+use crate::table::Fault;
+use crate::{Runtime, Store, StoreError};
+use aws_smithy_async::rt::sleep::AsyncSleep;
+use futures_util::FutureExt;
+use futures_util::future::{Either, select};
+use registrar_metrics::Metric;
+use std::pin::{Pin, pin};
+use std::time::{Duration, SystemTime};
+
+/// The clock may stand still in tests and jump on real machines, so the attempts are bounded as well.
+const MAX_ATTEMPTS: u32 = 1_000;
+const FIRST_WAIT: Duration = Duration::from_millis(4);
+const LONGEST_WAIT: Duration = Duration::from_millis(250);
+
+/// The attempts of one operation or one call, until the deadline of its request. Each failed attempt is reported here, and
+/// the budget waits a little or ends the attempts.
+#[derive(Debug)]
+pub struct RetryBudget<'a> {
+    runtime: &'a Runtime,
+    deadline: &'a Deadline,
+    started: SystemTime,
+    /// How many attempts have failed.
+    attempts: u32,
+}
+
+impl RetryBudget<'_> {
+    /// Another writer was faster. After the first failed attempt the next follows at once; after later ones, after a short
+    /// wait.
+    ///
+    /// # Errors
+    /// [`StoreError::Exhausted`] when the budget is spent.
+    pub async fn conflict(&mut self, doing: &str) -> Result<(), StoreError> {
+        self.attempts += 1;
+        Metric::Conflicts.count(&[]);
+        self.check(doing, self.deadline.left_for_attempt(self.runtime.now()))?;
+        self.wait_after(self.attempts - 1).await;
+        Ok(())
+    }
+
+    /// A call failed for a passing reason: the next attempt follows after a random wait ("full jitter").
+    ///
+    /// # Errors
+    /// [`StoreError::Exhausted`] when the budget is spent.
+    pub async fn transient(&mut self, why: &str) -> Result<(), StoreError> {
+        Ok(self.next_call(why).await?)
+    }
+
+    /// The result of `work`, for which the request waits.
+    ///
+    /// # Errors
+    /// [`StoreError::Exhausted`] if the budget is spent before `work` ends.
+    pub async fn within<T>(&self, doing: &str, work: impl Future<Output = T>) -> Result<T, StoreError> {
+        Ok(self.cut_off(doing, pin!(work)).await?)
+    }
+
+    async fn cut_off<T>(&self, doing: &str, work: Pin<&mut impl Future<Output = T>>) -> Result<T, Spent> {
+        // The timer is made only if the work has to wait. An embedded table answers most calls at once.
+        let time_is_over = async {
+            let _wait = self.deadline.wait(self.runtime);
+            self.runtime.sleep.sleep(self.deadline.left(self.runtime.now())).await;
+        };
+        match select(work, pin!(time_is_over)).await {
+            Either::Left((done, _)) => Ok(done),
+            Either::Right(_) => Err(self.spent(doing)),
+        }
+    }
+
+    fn spent(&self, why: &str) -> Spent {
+        Metric::Deadlines.count(&[]);
+        let elapsed = self.runtime.now().duration_since(self.started).unwrap_or_default();
+        Spent(format!("{why}, after {} attempts in {elapsed:?}", self.attempts))
+    }
+
+    /// Fails if the time or the attempts are used up.
+    fn check(&self, why: &str, left: Duration) -> Result<(), Spent> {
+        let is_spent = self.attempts >= MAX_ATTEMPTS || left.is_zero();
+        if is_spent { Err(self.spent(why)) } else { Ok(()) }
+    }
+
+    /// Counts a failed call. Fails if the budget is spent, else waits.
+    async fn next_call(&mut self, why: &str) -> Result<(), Spent> {
+        self.attempts += 1;
+        self.check(why, self.deadline.left(self.runtime.now()))?;
+        Metric::Retries.count(&[]);
+        self.wait_after(self.attempts).await;
+        Ok(())
+    }
+
+    /// Waits longer after more failures; not at all after none.
+    async fn wait_after(&self, failures: u32) {
+        let Some(doublings) = failures.checked_sub(1) else { return };
+        let limit = FIRST_WAIT.saturating_mul(1 << doublings.min(16)).min(LONGEST_WAIT);
+        let _wait = self.deadline.wait(self.runtime);
+        self.runtime.sleep_up_to(limit).await;
+    }
+}
+
+/// The budget is spent; the text says why the last attempt failed.
+struct Spent(String);
+
+impl From<Spent> for StoreError {
+    fn from(Spent(why): Spent) -> Self {
+        Self::Exhausted(why)
+    }
+}
+
+/// Why a call has no answer.
+pub(crate) enum NoAnswer {
+    /// Another attempt would fail as well.
+    Failed(StoreError),
+    /// The budget is spent. Every attempt was refused, or none was made.
+    Exhausted(String),
+    /// The budget is spent, and an attempt was not answered: it may have taken effect.
+    Unknown(String),
+}
+
+impl NoAnswer {
+    /// The error of a change that a client asked for.
+    pub(crate) fn of_change(self) -> StoreError {
+        match self {
+            Self::Unknown(why) => StoreError::OutcomeUnknown(why),
+            other => other.into(),
+        }
+    }
+}
+
+impl From<NoAnswer> for StoreError {
+    /// Drops the difference between the last two, for calls that are harmless if they took effect unnoticed.
+    fn from(error: NoAnswer) -> Self {
+        match error {
+            NoAnswer::Failed(error) => error,
+            NoAnswer::Exhausted(why) | NoAnswer::Unknown(why) => Self::Exhausted(why),
+        }
+    }
+}
+
+impl Store {
+    /// The retry budget of one operation.
+    pub fn retry_budget(&self) -> RetryBudget<'_> {
+        let runtime = self.runtime();
+        RetryBudget { started: runtime.now(), runtime, deadline: &self.deadline, attempts: 0 }
+    }
+
+    /// Sends a call until it is answered, cannot succeed, or the budget is spent.
+    pub(crate) async fn retry_call<T, F>(&self, mut call: impl FnMut() -> F) -> Result<T, NoAnswer>
+    where
+        F: Future<Output = Result<T, Fault>> + Send,
+    {
+        self.retry_call_with((), |()| call().map(|outcome| (outcome, ()))).await
+    }
+
+    /// As [`Store::retry_call`], for a call that may be answered in part: what is left is asked for again.
+    pub(crate) async fn retry_call_with<S, T, F>(
+        &self,
+        mut state: S,
+        mut call: impl FnMut(S) -> F,
+    ) -> Result<T, NoAnswer>
+    where
+        F: Future<Output = (Result<T, Fault>, S)> + Send,
+    {
+        let mut budget = self.retry_budget();
+        let left = self.deadline.left(budget.started);
+        budget.check("no time is left", left).map_err(|Spent(why)| NoAnswer::Exhausted(why))?;
+        let mut is_unknown = false;
+        loop {
+            let attempt = budget.cut_off("no answer of the table", pin!(call(state))).await;
+            let (outcome, left) = attempt.map_err(|Spent(why)| NoAnswer::Unknown(why))?;
+            let why = match outcome {
+                Ok(answer) => return Ok(answer),
+                Err(Fault::Final(error)) => return Err(NoAnswer::Failed(error)),
+                Err(Fault::Busy(why)) => why,
+                Err(Fault::Conflict(_)) => "transaction cancelled: TransactionConflict".to_owned(),
+                Err(Fault::Lost(why)) => {
+                    is_unknown = true;
+                    why
+                }
+            };
+            let spent = |Spent(why)| if is_unknown { NoAnswer::Unknown(why) } else { NoAnswer::Exhausted(why) };
+            Box::pin(budget.next_call(&why)).await.map_err(spent)?;
+            state = left;
+        }
+    }
+}

@@ -1,0 +1,50 @@
+//! Single items that change beside transactions: counters, hints, records of contexts, intents, pins and chunks.
+
+use super::key::Key;
+use super::retry_budget::NoAnswer;
+use crate::table::attributes::number;
+use crate::table::{Change, Edit, Item, Test, Write, limits};
+use crate::{ProtocolStep, Store, StoreError};
+use futures_util::future::try_join_all;
+use std::sync::Arc;
+
+/// Each call at one time takes a connection.
+const SIDE_BY_SIDE: usize = 30;
+
+impl Store {
+    /// Changes one item, and again until the outcome is known, so a repeated change must do no harm. Returns the item
+    /// afterwards; `None` if the test did not hold.
+    pub(crate) async fn update(&self, key: Key, change: Change, test: Option<Test>) -> Result<Option<Item>, NoAnswer> {
+        self.write_alone(Write { address: key.address(), change, tests: test.into_iter().collect() }).await
+    }
+
+    /// Makes each write by itself, several side by side. Stops with `false` if a test does not hold.
+    pub(crate) async fn write_each(&self, writes: Vec<Write>) -> Result<bool, StoreError> {
+        for group in writes.chunks(SIDE_BY_SIDE) {
+            let written = try_join_all(group.iter().map(|write| self.write_alone(write.clone()))).await?;
+            if written.contains(&None) {
+                return Ok(false);
+            }
+            if group.len() == SIDE_BY_SIDE {
+                // As much progress as a commit.
+                self.deadline.renew(self.runtime().now());
+            }
+        }
+        Ok(true)
+    }
+
+    async fn write_alone(&self, write: Write) -> Result<Option<Item>, NoAnswer> {
+        self.before_write().await.map_err(NoAnswer::Failed)?;
+        let write = Arc::new(write);
+        limits::check_writes(std::slice::from_ref(&write)).map_err(NoAnswer::Failed)?;
+        self.retry_call(|| self.shared.table.update(&write)).await
+    }
+
+    /// Sets a number to at least `least`. An absent item is created.
+    pub(crate) async fn raise(&self, key: Key, attribute: &'static str, least: u64) -> Result<(), StoreError> {
+        let test = self.enabled(ProtocolStep::OnlyUp).then_some(Test::NotReached(attribute, least));
+        // If the test does not hold, the number is high enough already.
+        self.update(key, Change::Update(vec![Edit::Set(attribute, number(least))]), test).await?;
+        Ok(())
+    }
+}

@@ -1,0 +1,125 @@
+//! The record of the pins and chunks that a registration writes beside its transaction.
+
+use super::codec::{decode_targets, encode_targets};
+use super::pin::PinKey;
+use crate::protocol::key::Key;
+use crate::schemas::item::{CHUNKS, Chunks};
+use crate::table::attributes::{Attributes, binary, number, schema_id, text, wrong};
+use crate::table::{Change, Item, Value};
+use crate::versions::row::{HASH, ID, TARGETS, Target, VersionRow};
+use crate::{Runtime, StoreError};
+use registrar_model::{SchemaId, Sha256Hash, Subject};
+use std::fmt;
+
+pub(crate) const INTENT: &str = "it";
+pub(crate) const SUBJECT: &str = "sj";
+pub(crate) const CLOSED: &str = "cl";
+
+const RANDOM_BITS: u32 = 80;
+
+/// The name of an intent: the time of its making, then random bits. It is in the keys of its pins and chunks, so no two
+/// registrations share one of these items.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct IntentId(pub(crate) u128);
+
+impl IntentId {
+    /// Sorts after all others.
+    pub const LAST: Self = Self(u128::MAX);
+
+    /// A new one.
+    pub fn new(runtime: &Runtime) -> Self {
+        Self(u128::from(runtime.now_millis()) << RANDOM_BITS | runtime.token() >> (u128::BITS - RANDOM_BITS))
+    }
+
+    /// When it was made, in milliseconds since the epoch.
+    pub(crate) fn made(self) -> u64 {
+        u64::try_from(self.0 >> RANDOM_BITS).unwrap_or(u64::MAX)
+    }
+
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        u128::from_str_radix(text, 16).ok().map(Self)
+    }
+
+    pub(crate) fn decode(item: &Attributes<'_>) -> Result<Option<Self>, StoreError> {
+        Ok(item.optional_digest(INTENT)?.map(|bytes| Self(u128::from_be_bytes(bytes))))
+    }
+
+    pub(crate) fn value(self) -> Value<'static> {
+        binary(self.0.to_be_bytes())
+    }
+}
+
+impl fmt::Display for IntentId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:032x}", self.0)
+    }
+}
+
+/// Pins and chunks that no version holds. While its item is open, the registration may still commit; the commit removes the
+/// item. A closed item is a list of what to remove.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Intent {
+    /// Its name.
+    pub id: IntentId,
+    /// The subject of the registration.
+    pub subject: Subject,
+    /// The schema id of the registration.
+    pub schema: SchemaId,
+    /// Hash of the exact content.
+    pub hash: Sha256Hash,
+    /// The versions that get a pin.
+    pub targets: Vec<Target>,
+    /// The number of chunks.
+    pub chunks: u16,
+}
+
+impl Intent {
+    /// The pins that a version holds; `None` if it has no references.
+    pub fn of_row(subject: &Subject, row: &VersionRow) -> Option<Self> {
+        let (id, targets) = (row.intent?, row.targets.clone());
+        Some(Self { id, subject: subject.clone(), schema: row.id, hash: row.hash, targets, chunks: 0 })
+    }
+
+    pub(crate) fn key(&self) -> Key {
+        Key::Intent(self.subject.clone(), self.id)
+    }
+
+    /// The keys of its pins.
+    pub fn pins(&self) -> Vec<Key> {
+        let pin = |target: &Target| PinKey {
+            target: target.subject.clone(),
+            version: target.version,
+            context: self.subject.context().clone(),
+            id: self.schema,
+            intent: self.id,
+        };
+        self.targets.iter().map(pin).map(Key::Pin).collect()
+    }
+
+    pub(crate) fn stored_chunks(&self) -> Option<Chunks> {
+        (self.chunks > 0).then_some(Chunks { intent: self.id, count: self.chunks })
+    }
+
+    pub(crate) fn put(&self, closed: bool) -> Change {
+        Change::Put(vec![
+            (SUBJECT, text(self.subject.to_string())),
+            (ID, number(self.schema.get())),
+            (HASH, binary(self.hash.0)),
+            (TARGETS, binary(encode_targets(&self.targets))),
+            (CHUNKS, number(self.chunks)),
+            (CLOSED, Value::Flag(closed)),
+        ])
+    }
+
+    pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(item);
+        Ok(Self {
+            id: IntentId::parse(item.sort_key()).ok_or_else(|| wrong("sk", None))?,
+            chunks: item.number(CHUNKS)?,
+            schema: schema_id(&item, ID)?,
+            targets: decode_targets(item.binary(TARGETS)?)?,
+            hash: Sha256Hash(item.digest(HASH)?),
+            subject: Subject::parse(item.text(SUBJECT)?),
+        })
+    }
+}

@@ -1,0 +1,168 @@
+//! The life of an intent (`docs/internals/storage.md`, "Intents"): it is opened, its pins and chunks are written, and then either its
+//! registration commits, or it is closed and cleared.
+
+use super::intent::{CLOSED, Intent, IntentId};
+use super::key::intent_pk;
+use super::pin::Pin;
+use super::plans::{ReferenceTarget, notices};
+use crate::protocol::key::{Key, SHARDS};
+use crate::protocol::plan::Plan;
+use crate::schemas::body::Body;
+use crate::schemas::item::SchemaHead;
+use crate::subjects::key::shard_of;
+use crate::table::attributes::{Attributes, binary, number};
+use crate::table::{Change, Edit, Outcome, Range, Test, Value, Write};
+use crate::versions::row::{BODY, Target, WRITTEN};
+use crate::{PlanName, ProtocolStep, Store, StoreError};
+use futures_util::future::{join, try_join_all};
+use registrar_model::{SchemaId, Subject, Version};
+use std::time::Duration;
+
+/// An older intent counts as abandoned: no function runs longer. A registration that is still at work only starts again.
+pub const INTENT_LIFETIME: Duration = Duration::from_mins(15);
+/// How many abandoned intents a registration clears. It leaves at most one itself, so they become fewer.
+const CLEARED_AT_ONCE: usize = 2;
+
+impl Store {
+    /// Writes an intent, then its pins and chunks, then the notices at its targets. `version` is the one that the registration
+    /// is to get; `body` has the chunks, if the intent has any. Returns false if a target is no longer as it was read. Also clears intents that others have abandoned.
+    pub async fn open_intent(
+        &self,
+        intent: &Intent,
+        version: Version,
+        targets: &[ReferenceTarget],
+        body: Option<&Body>,
+    ) -> Result<bool, StoreError> {
+        // The test fails only for a repeated call, which must not open the intent again.
+        let open = self.update(intent.key(), intent.put(false), Some(Test::Absent));
+        let (opened, cleared) =
+            join(open, self.clear_older(shard_of(&intent.subject), INTENT_LIFETIME, Some(CLEARED_AT_ONCE))).await;
+        opened?;
+        if let Err(error) = cleared {
+            tracing::warn!(%error, "abandoned intents were not cleared");
+        }
+        let items = pins_and_chunks(intent, version, body);
+        let notices = notices(targets).actions.into_iter().map(|action| self.write(PlanName::Pin, action)).collect();
+        let (first, second) = if self.enabled(ProtocolStep::PinsFirst) { (items, notices) } else { (notices, items) };
+        Ok(self.write_each(first).await? && self.write_each(second).await?)
+    }
+
+    /// Whether the registration of an intent can still commit.
+    pub async fn is_open(&self, intent: &Intent) -> Result<bool, StoreError> {
+        let Some(item) = self.get(&intent.key()).await? else { return Ok(false) };
+        Ok(!Attributes::of(&item).flag(CLOSED)?)
+    }
+
+    /// Decides pins that no version was found to hold: their registrations can no longer commit, and the pins are removed.
+    /// Returns false if one of them has committed in the meantime.
+    pub async fn settle(&self, pins: &[Pin]) -> Result<bool, StoreError> {
+        for Pin { key, subject, .. } in pins {
+            if self.enabled(ProtocolStep::CloseIntent) {
+                self.close(subject, key.intent).await?;
+            }
+            if self.has_holder(subject, key.id, key.intent).await? {
+                return Ok(false);
+            }
+        }
+        self.remove(pins.iter().map(|pin| Key::Pin(pin.key.clone())).collect()).await?;
+        Ok(true)
+    }
+
+    /// Stops the registrations that are about to refer to a version. It reads all intents, which are few, and no pin.
+    pub async fn close_intents_on(&self, target: &Target) -> Result<(), StoreError> {
+        let shards = try_join_all((0..SHARDS).map(|shard| self.query(Range::all(intent_pk(shard), "")))).await?;
+        let mut intents = shards.iter().flatten().map(Intent::decode).collect::<Result<Vec<_>, _>>()?;
+        intents.retain(|intent| intent.targets.contains(target));
+        try_join_all(intents.iter().map(|intent| self.close(&intent.subject, intent.id))).await.map(drop)
+    }
+
+    /// Closes an intent and removes it with its pins and chunks, unless its registration has committed. Safe at any time.
+    pub async fn clear_intent(&self, intent: &Intent) -> Result<(), StoreError> {
+        self.close(&intent.subject, intent.id).await?;
+        let mut unused = intent.clone();
+        if !intent.targets.is_empty() && self.has_holder(&intent.subject, intent.schema, intent.id).await? {
+            unused.targets.clear();
+        }
+        if intent.chunks > 0 && self.has_schema(intent).await? {
+            unused.chunks = 0;
+        }
+        self.remove_intent(&unused).await
+    }
+
+    /// Clears all intents of at least this age, and returns their number. Registrations do the same for a few of them.
+    pub async fn clear_intents(&self, age: Duration) -> Result<usize, StoreError> {
+        let mut cleared = 0;
+        for shard in 0..SHARDS {
+            cleared += self.clear_older(shard, age, None).await?;
+        }
+        Ok(cleared)
+    }
+
+    async fn clear_older(&self, shard: u8, age: Duration, limit: Option<usize>) -> Result<usize, StoreError> {
+        let mut cleared = 0;
+        for item in self.query(Range { limit, ..Range::all(intent_pk(shard), "") }).await? {
+            let (intent, now) = (Intent::decode(&item)?, self.runtime().now_millis());
+            let touched = Attributes::of(&item).count(WRITTEN)?;
+            if Duration::from_millis(now.saturating_sub(touched.max(intent.id.made()))) < age {
+                continue;
+            }
+            // Makes it young again, so that others who have found it leave it alone.
+            let touch = Change::Update(vec![Edit::Set(WRITTEN, number(now))]);
+            if self.update(intent.key(), touch, Some(Test::Below(WRITTEN, touched.saturating_add(1)))).await?.is_some()
+            {
+                Box::pin(self.clear_intent(&intent)).await?;
+                cleared += 1;
+            }
+        }
+        Ok(cleared)
+    }
+
+    /// The intent goes last, so the rest can be found until it is gone.
+    pub(crate) async fn remove_intent(&self, intent: &Intent) -> Result<(), StoreError> {
+        let chunks = intent.stored_chunks().map(|chunks| chunks.keys(intent.hash)).unwrap_or_default();
+        self.remove([chunks, intent.pins(), vec![intent.key()]].concat()).await
+    }
+
+    async fn remove(&self, keys: Vec<Key>) -> Result<(), StoreError> {
+        for keys in keys.chunks(self.pins_per_commit()) {
+            let mut plan = Plan::new(PlanName::Clear);
+            for key in keys {
+                plan.push(key.clone(), Change::Delete, Vec::new());
+            }
+            let mut budget = self.retry_budget();
+            while self.send_plan(plan.clone()).await? == Outcome::Overtaken {
+                budget.conflict("remove pins and chunks").await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// If the test fails, the intent is closed already, or gone.
+    async fn close(&self, subject: &Subject, intent: IntentId) -> Result<(), StoreError> {
+        let change = Change::Update(vec![Edit::Set(CLOSED, Value::Flag(true))]);
+        self.update(Key::Intent(subject.clone(), intent), change, Some(Test::Unset(CLOSED))).await?;
+        Ok(())
+    }
+
+    async fn has_holder(&self, subject: &Subject, id: SchemaId, intent: IntentId) -> Result<bool, StoreError> {
+        let rows = self.versions_with(subject, id).await?;
+        Ok(self.enabled(ProtocolStep::HolderAgain) && rows.iter().any(|row| row.intent == Some(intent)))
+    }
+
+    /// Whether a schema item names the chunks of the intent.
+    async fn has_schema(&self, intent: &Intent) -> Result<bool, StoreError> {
+        let Some(item) = self.get(&Key::Schema(intent.subject.context().clone(), intent.schema)).await? else {
+            return Ok(false);
+        };
+        Ok(SchemaHead::decode(&item)?.chunks == intent.stored_chunks())
+    }
+}
+
+fn pins_and_chunks(intent: &Intent, version: Version, body: Option<&Body>) -> Vec<Write> {
+    let pins = intent.pins().into_iter().map(|key| (key, Pin::put(&intent.subject, version)));
+    let keys = intent.stored_chunks().into_iter().flat_map(|chunks| chunks.keys(intent.hash));
+    let chunks = keys
+        .zip(body.into_iter().flat_map(Body::chunks))
+        .map(|(key, chunk)| (key, Change::Put(vec![(BODY, binary(chunk))])));
+    pins.chain(chunks).map(|(key, change)| Write { address: key.address(), change, tests: Vec::new() }).collect()
+}

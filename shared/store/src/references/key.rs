@@ -1,0 +1,24 @@
+//! The keys of pins and intents.
+
+use super::pin::PinKey;
+use crate::protocol::key::NAME_END;
+use registrar_model::{ContextName, SchemaId, Version};
+
+pub(crate) const PIN_PREFIX: &str = "R#";
+
+pub(crate) fn pin_prefix(version: Option<Version>) -> String {
+    version.map_or_else(|| PIN_PREFIX.to_owned(), |version| format!("{PIN_PREFIX}{:010}#", version.get()))
+}
+
+/// How the keys of the pins of one schema id on one version start.
+pub(crate) fn pins_of_id(version: Version, context: &ContextName, id: SchemaId) -> String {
+    format!("{}{}{NAME_END}{:010}#", pin_prefix(Some(version)), context.as_str(), id.get())
+}
+
+pub(crate) fn pin_sk(pin: &PinKey) -> String {
+    format!("{}{}", pins_of_id(pin.version, &pin.context, pin.id), pin.intent)
+}
+
+pub(crate) fn intent_pk(shard: u8) -> String {
+    format!("INT/{shard}")
+}

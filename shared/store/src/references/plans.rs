@@ -1,0 +1,86 @@
+//! Taking references and giving them back (`docs/internals/storage.md`, "References").
+
+use super::intent::Intent;
+use crate::protocol::guards::PlanName;
+use crate::protocol::key::Key;
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::subjects::head::{DELETED_THROUGH, INCOMING_REFERENCES_REVISION, LATEST, STRONG};
+use crate::table::attributes::number;
+use crate::table::limits::MAX_ACTIONS;
+use crate::table::{Change, Edit, Test};
+use crate::versions::row::{CREATED_AT_REVISION, DELETED, REFS_REVISION, Target, VersionRow};
+use registrar_model::Subject;
+use std::collections::BTreeMap;
+
+/// A version that a new row refers to, as it was read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReferenceTarget {
+    /// The target.
+    pub target: Target,
+    /// The revision of the head that created that row.
+    pub created_at_revision: u64,
+    /// The revision of the last delete of its whole subject.
+    pub deleted_through: u64,
+    /// Whether it must be live at the commit (rest-api.md §6.9 "validating as new").
+    pub must_be_live: bool,
+    /// Whether it must be the latest version of its subject at the commit: the reference was to −1.
+    pub must_be_latest: bool,
+}
+
+/// The writes that check the targets and tell them of new pins. A delete that has read the pins before then fails. They are
+/// single writes, because these do not cancel each other as transactions do.
+pub(crate) fn notices(targets: &[ReferenceTarget]) -> Plan {
+    let mut plan = Plan::new(PlanName::Pin);
+    let mut heads = BTreeMap::new();
+    for required in targets {
+        let Target { subject, version } = &required.target;
+        let same = Test::Is(CREATED_AT_REVISION, number(required.created_at_revision));
+        let tests = [Some(same), required.must_be_live.then_some(Test::Unset(DELETED))];
+        let guards = tests.into_iter().flatten().map(|test| Guard::new(GuardName::TargetLive, test)).collect();
+        plan.push(Key::Version(subject.clone(), *version), Change::Update(vec![Edit::Add(REFS_REVISION, 1)]), guards);
+        heads.insert(subject, required.deleted_through);
+    }
+    for (subject, deleted_through) in heads {
+        let guards = vec![
+            Guard::new(GuardName::TargetSubjectKept, Test::Counts(DELETED_THROUGH, deleted_through)),
+            // rest-api.md §6.1 C7
+            Guard::new(GuardName::TargetNotStrong, Test::Counts(STRONG, 0)),
+        ];
+        plan.push(Key::Head(subject.clone()), Change::Update(vec![Edit::Add(INCOMING_REFERENCES_REVISION, 1)]), guards);
+    }
+    plan
+}
+
+/// A pin does not keep a subject from getting a newer version, so the commit checks that. The head of `own` has its revision
+/// checked.
+pub(crate) fn check_latest(plan: &mut Plan, own: &Subject, targets: &[ReferenceTarget]) {
+    let latest = targets.iter().filter(|required| required.must_be_latest).map(|required| &required.target);
+    for Target { subject, version } in latest.filter(|target| target.subject != *own) {
+        let guard = Guard::new(GuardName::TargetLatest, Test::Is(LATEST, number(version.get())));
+        plan.push(Key::Head(subject.clone()), Change::Check, vec![guard]);
+    }
+}
+
+/// Gives back the pins of rows that the transaction removes. It removes up to `most` pins itself, and writes a closed intent
+/// for each row whose pins have no room. Call it last.
+pub(crate) fn release<'a>(
+    plan: &mut Plan,
+    subject: &Subject,
+    rows: impl IntoIterator<Item = &'a VersionRow>,
+    most: usize,
+) {
+    let intents: Vec<Intent> = rows.into_iter().filter_map(|row| Intent::of_row(subject, row)).collect();
+    // One action may be needed for a guard item, one for the census, and two for the audit event.
+    let mut room = MAX_ACTIONS.saturating_sub(plan.actions.len() + intents.len() + 4).min(most);
+    for intent in intents {
+        if let Some(left) = room.checked_sub(intent.targets.len()) {
+            room = left;
+            for pin in intent.pins() {
+                plan.push(pin, Change::Delete, Vec::new());
+            }
+        } else {
+            plan.push(intent.key(), intent.put(true), Vec::new());
+            plan.released.push(intent);
+        }
+    }
+}

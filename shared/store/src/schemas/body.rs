@@ -1,0 +1,127 @@
+//! Schema bodies: compressed, and cut into chunks where one item could not hold them.
+
+use super::codec::{decode_content, decode_schema_type, encode_content};
+use crate::codec::Vault;
+use crate::keyring::{Keyring, SealPlace};
+use crate::{ByteCache, Store, StoreError};
+use registrar_model::{SchemaContent, SchemaType, Sha256Hash};
+use std::sync::Arc;
+
+/// Largest compressed body that a version row carries itself, so that reading a version is one read.
+const INLINE_BYTES: usize = 2_048;
+/// Largest part of a body in one item; `DynamoDB` takes 409,600 bytes with all names and keys.
+pub(crate) const CHUNK_BYTES: usize = 400_000;
+/// Largest compressed body: the chunks are deleted in one transaction, which may hold 4 MB.
+const MAX_BODY_BYTES: usize = 9 * CHUNK_BYTES;
+/// Registrations wait for the compression, so speed matters more than the last percent.
+const COMPRESSION_LEVEL: i32 = 3;
+/// Largest expanded body: far above any limit on schemas, and small enough for the memory of a process.
+const MAX_EXPANDED_BYTES: usize = 64 << 20;
+
+/// Largest body that is not compressed. Its version row still costs one write unit of 1 KB.
+const PLAIN_BYTES: u16 = 700;
+/// Largest expanded body that is kept in memory.
+const KEPT_BYTES: usize = 32 << 10;
+
+/// Expanded bodies by the exact hash of their content.
+pub(crate) type Bodies = ByteCache<Sha256Hash, Arc<[u8]>>;
+
+/// A body ready to be stored: one zstd frame.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Body(pub(crate) Vec<u8>);
+
+impl Body {
+    /// Seals and compresses; a body that no transaction could hold is [`StoreError::TooLarge`]. `hash` is that of the
+    /// exact content.
+    pub fn encode(content: &SchemaContent, hash: Sha256Hash, keys: &Keyring) -> Result<Self, StoreError> {
+        let plain = encode_content(content, &Vault { keys, place: SealPlace::Content(hash) })?;
+        if let Some(header) = plain_header(plain.len()) {
+            return Ok(Self([&header, &plain[..]].concat()));
+        }
+        let packed = zstd::bulk::compress(&plain, COMPRESSION_LEVEL)
+            .map_err(|error| StoreError::Broken(format!("a body cannot be compressed: {error}")))?;
+        if packed.len() > MAX_BODY_BYTES {
+            return Err(StoreError::TooLarge(format!("{} bytes compressed, of {MAX_BODY_BYTES}", packed.len())));
+        }
+        Ok(Self(packed))
+    }
+
+    pub(crate) fn fits_inline(&self) -> bool {
+        self.0.len() <= INLINE_BYTES
+    }
+
+    /// How many chunks it needs; 0 if the schema item can hold it.
+    pub fn chunk_count(&self) -> u16 {
+        self.chunks().len().try_into().unwrap_or(u16::MAX)
+    }
+
+    /// The parts, where the body is too large for the schema item; empty where it is not.
+    pub(crate) fn chunks(&self) -> Vec<&[u8]> {
+        if self.0.len() <= CHUNK_BYTES { Vec::new() } else { self.0.chunks(CHUNK_BYTES).collect() }
+    }
+}
+
+impl Store {
+    /// The content in a stored body. `hash` is that of the exact content.
+    pub(crate) fn content(&self, body: &[u8], hash: Sha256Hash) -> Result<SchemaContent, StoreError> {
+        let vault = Vault { keys: self.keys(), place: SealPlace::Content(hash) };
+        if let Some(plain) = as_plain(body) {
+            return decode_content(plain, &vault);
+        }
+        if let Some(plain) = self.shared.bodies.get(&hash) {
+            return decode_content(&plain, &vault);
+        }
+        let plain = expanded(body)?;
+        let content = decode_content(&plain, &vault)?;
+        // The bodies of a content with sensitive values differ: each is sealed with the key of its time.
+        if plain.len() <= KEPT_BYTES && content.metadata.as_ref().is_none_or(|metadata| metadata.sensitive.is_empty()) {
+            self.shared.bodies.insert(hash, plain[..].into(), plain.len());
+        }
+        Ok(content)
+    }
+}
+
+/// The language of the content in a stored body.
+pub(crate) fn type_in_body(body: &[u8]) -> Result<SchemaType, StoreError> {
+    as_plain(body).map_or_else(|| decode_schema_type(&expanded(body)?), decode_schema_type)
+}
+
+fn expanded(body: &[u8]) -> Result<Vec<u8>, StoreError> {
+    zstd::bulk::decompress(body, expanded_bytes(body))
+        .map_err(|error| StoreError::Broken(format!("a body cannot be expanded: {error}")))
+}
+
+/// The room that a body needs, as its frame says.
+fn expanded_bytes(body: &[u8]) -> usize {
+    let told = zstd::zstd_safe::get_frame_content_size(body).ok().flatten();
+    told.and_then(|bytes| bytes.try_into().ok()).unwrap_or(usize::MAX).min(MAX_EXPANDED_BYTES)
+}
+
+/// What stands before a small body: the header of a frame with a window of 1 KB, and that of its only block, which is raw
+/// (RFC 8878, 3.1.1). So any zstd reads the body, that of registrar 0.1.0 included, and this version needs none.
+fn plain_header(length: usize) -> Option<[u8; 9]> {
+    let length = u16::try_from(length).ok().filter(|&length| length <= PLAIN_BYTES)?;
+    let [low, high] = (length << 3 | 1).to_le_bytes();
+    Some([0x28, 0xb5, 0x2f, 0xfd, 0, 0, low, high, 0])
+}
+
+fn as_plain(body: &[u8]) -> Option<&[u8]> {
+    let (header, plain) = body.split_first_chunk()?;
+    (plain_header(plain.len())? == *header).then_some(plain)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_small_body_is_a_frame_that_zstd_reads() {
+        for length in 1..=usize::from(PLAIN_BYTES) {
+            let plain = vec![b'x'; length];
+            let body = [&plain_header(length).unwrap(), &plain[..]].concat();
+            assert_eq!(zstd::bulk::decompress(&body, length).unwrap(), plain);
+            assert_eq!(as_plain(&body), Some(&plain[..]));
+            assert_eq!(as_plain(&zstd::bulk::compress(&plain, COMPRESSION_LEVEL).unwrap()), None);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! Ids: counters of a context, one for each range that ids are given from.
+//!
+//! Each is an item of its own, known by the first id of its range. So writers with different ranges never write the same
+//! item: replication between regions replaces whole items, and a counter must never go back (`docs/operate/serve.md`).
+
+use super::key::{COUNTER_PREFIX, counted_from, counter_pk};
+use crate::protocol::key::Key;
+use crate::table::attributes::Attributes;
+use crate::table::{Change, Edit, Item, Range, Test};
+use crate::{ProtocolStep, Store, StoreError};
+use registrar_model::{ContextName, IdRange, SchemaId};
+
+const LAST: &str = "n";
+
+/// The counter of one range of ids.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Counter {
+    /// The first id of the range; 0 for ids that were imported outside of the importer's range.
+    pub first: SchemaId,
+    /// The highest id given out or imported; one less than `first` if there is no such id.
+    pub last: u64,
+}
+
+impl Counter {
+    /// Whether the counter begins at or below an id, and has passed it.
+    pub fn has_passed(self, id: SchemaId) -> bool {
+        self.first <= id && u64::from(id.get()) <= self.last
+    }
+
+    /// The highest id given out or imported, if there is one. The counter of a new range is one less than its first id, which
+    /// may be an id of another range.
+    fn given(self) -> Option<u64> {
+        self.has_passed(self.first).then_some(self.last)
+    }
+}
+
+impl Store {
+    /// A fresh id of this process' range. Called once the registration is known to be accepted; a crash after it only leaves
+    /// a gap. Atomic by itself: an answer that is lost costs a gap, never a repeat. `None` when the ids of the range are used
+    /// up in the context. One round trip, except for the first id of a range that is not all ids.
+    pub async fn next_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
+        let fresh = self.count(context).await?;
+        if fresh.is_some() || self.shared.ids == IdRange::ALL {
+            return Ok(fresh);
+        }
+        self.begin_range(context).await?;
+        self.count(context).await
+    }
+
+    /// Returns the next id. `None` at the end of the range, and if the range has no counter yet.
+    async fn count(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
+        let end = self.shared.ids.last().get().into();
+        let has_room =
+            if self.shared.ids == IdRange::ALL { Test::NotReached(LAST, end) } else { Test::Below(LAST, end) };
+        let updated = self.update(self.counter(context), Change::Update(vec![Edit::Add(LAST, 1)]), Some(has_room));
+        let Some(item) = updated.await? else { return Ok(None) };
+        let last: u64 = Attributes::of(&item).number(LAST)?;
+        Ok(i64::try_from(last).ok().and_then(SchemaId::new))
+    }
+
+    /// Creates the counter of a range. It begins after all ids of the range that overlapping ranges have given out, or
+    /// imports have taken. An existing counter stays as it is.
+    async fn begin_range(&self, context: &ContextName) -> Result<(), StoreError> {
+        let counters = self.counters(context).await?;
+        if counters.iter().any(|counter| counter.first == self.shared.ids.first()) {
+            return Ok(());
+        }
+        let before = u64::from(self.shared.ids.first().get() - 1);
+        let end = u64::from(self.shared.ids.last().get());
+        let given = counters.iter().filter_map(|counter| counter.given()).filter(|last| (before..=end).contains(last));
+        self.raise(self.counter(context), LAST, given.max().unwrap_or(before)).await
+    }
+
+    /// Whether [`Store::next_id`] would find an id now. It writes nothing.
+    pub async fn has_ids_left(&self, context: &ContextName) -> Result<bool, StoreError> {
+        let (counters, end) = (self.counters(context).await?, u64::from(self.shared.ids.last().get()));
+        Ok(match counters.iter().find(|counter| counter.first == self.shared.ids.first()) {
+            Some(own) => own.last < end,
+            None => self.shared.ids == IdRange::ALL || counters.iter().all(|counter| counter.given() != Some(end)),
+        })
+    }
+
+    /// Moves the counter to at least `id`, before an import commits that id. An id outside of this process' range is noted in
+    /// an item of its own, because the counters of other ranges belong to other writers.
+    pub async fn raise_counter(&self, context: &ContextName, id: SchemaId) -> Result<(), StoreError> {
+        if !self.enabled(ProtocolStep::CounterRaise) {
+            return Ok(());
+        }
+        // As in the reference, an id of 0 counts as 1.
+        let id = id.max(IdRange::ALL.first());
+        let own = self.shared.ids.contains(id);
+        let key = if own { self.counter(context) } else { Key::Counter(context.clone(), SchemaId::ZERO) };
+        self.raise(key, LAST, id.get().into()).await
+    }
+
+    /// The highest id given out or imported in a context, if any.
+    pub async fn last_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
+        let last = self.counters(context).await?.into_iter().filter_map(Counter::given).max();
+        // A counter of an earlier version may have moved past the last id.
+        let last = last.map(|last| last.min(u64::from(SchemaId::MAX.get())));
+        Ok(last.and_then(|last| i64::try_from(last).ok()).and_then(SchemaId::new))
+    }
+
+    /// All counters of a context, by the first ids of their ranges.
+    pub async fn counters(&self, context: &ContextName) -> Result<Vec<Counter>, StoreError> {
+        self.query(Range::all(counter_pk(context), COUNTER_PREFIX)).await?.iter().map(counter).collect()
+    }
+
+    fn counter(&self, context: &ContextName) -> Key {
+        Key::Counter(context.clone(), self.shared.ids.first())
+    }
+}
+
+fn counter(item: &Item) -> Result<Counter, StoreError> {
+    let item = Attributes::of(item);
+    let sk = item.sort_key();
+    let first = counted_from(sk).ok_or_else(|| StoreError::Broken(format!("counter key {sk}")))?;
+    Ok(Counter { first, last: item.number(LAST)? })
+}

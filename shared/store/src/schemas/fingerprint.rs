@@ -1,0 +1,62 @@
+//! The index from a content to its id.
+
+use super::item::Chunks;
+use crate::StoreError;
+use crate::references::intent::CLOSED;
+use crate::table::Item;
+use crate::table::attributes::{Attributes, schema_id};
+use crate::versions::row;
+use registrar_model::{Guid, SchemaId, SchemaType};
+
+pub(crate) const USES: &str = "us";
+pub(crate) const OPEN_SHARES: &str = "sm";
+pub(crate) const TYPE: &str = "ty";
+
+/// One content's id within a context, or one of its further ids.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Fingerprint {
+    /// The id.
+    pub id: SchemaId,
+    /// How many versions and shares have it. A share counts once for all its versions.
+    pub uses: u64,
+    /// The name of the content everywhere, to find its guid item.
+    pub guid: Guid,
+    /// The chunks of the body; `None` where the schema item has it.
+    pub chunks: Option<Chunks>,
+    /// A bit for each copy whose share is open.
+    pub open_shares: u16,
+    /// The language, for the census; `None` in an item that registrar 0.1.0 wrote.
+    pub schema_type: Option<SchemaType>,
+}
+
+impl Fingerprint {
+    pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(item);
+        Ok(Self {
+            id: schema_id(&item, row::ID)?,
+            uses: item.number(USES)?,
+            guid: Guid(item.digest(row::GUID)?),
+            chunks: Chunks::decode(&item)?,
+            open_shares: item.optional_number(OPEN_SHARES)?.unwrap_or(0),
+            schema_type: item.optional_text(TYPE)?.and_then(SchemaType::parse),
+        })
+    }
+}
+
+/// The uses of an id by a sixteenth of the subjects. Their registrations write this item and leave the fingerprint alone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Share {
+    /// The id.
+    pub id: SchemaId,
+    /// How many versions are counted here.
+    pub uses: u64,
+    /// Whether an import has given the content another id. An open share proves that its id is the current one.
+    pub closed: bool,
+}
+
+impl Share {
+    pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(item);
+        Ok(Self { closed: item.flag(CLOSED)?, id: schema_id(&item, row::ID)?, uses: item.number(USES)? })
+    }
+}

@@ -1,0 +1,125 @@
+//! Ids: apart from imports, one content has one id and one id one content; the uses of an id are the versions that have
+//! it; the counter is at least the highest id.
+
+use crate::verify::report::{Invariants, Report};
+use crate::{Fetched, Key, Scope, StoreError, VersionRow};
+use registrar_model::{ContextName, SchemaId, Sha256Hash, Subject};
+use std::collections::{BTreeMap, BTreeSet};
+
+impl Invariants<'_> {
+    /// The ids in the versions of one context.
+    pub(crate) async fn check_ids(
+        &self,
+        context: &ContextName,
+        rows: &[(&Subject, &VersionRow)],
+        report: &mut Report,
+    ) -> Result<(), StoreError> {
+        let mut uses: BTreeMap<Sha256Hash, BTreeMap<SchemaId, u64>> = BTreeMap::new();
+        let mut contents: BTreeMap<SchemaId, BTreeSet<Sha256Hash>> = BTreeMap::new();
+        let mut shares = Shares::new();
+        for &(subject, row) in rows {
+            let mut counts = true;
+            if row.in_share {
+                let (_, ids) = shares.entry((row.hash, Scope::copy_for(subject))).or_insert((subject, Vec::new()));
+                counts = ids.is_empty();
+                ids.push(row.id);
+            }
+            *uses.entry(row.hash).or_default().entry(row.id).or_default() += u64::from(counts);
+            contents.entry(row.id).or_default().insert(row.hash);
+            report.need(&Key::Schema(context.clone(), row.id));
+            report.need(&Key::Guid(row.guid, context.clone(), row.id));
+        }
+        for (id, hashes) in &contents {
+            report.require(hashes.len() == 1, || format!("id {id} has {} contents", hashes.len()));
+        }
+        let fingerprints = uses.keys().map(|&hash| Key::Fingerprint(context.clone(), hash));
+        let others = uses.iter().flat_map(|(&hash, ids)| ids.keys().map(move |&id| (hash, id)));
+        let others = others.map(|(hash, id)| Key::OtherId(context.clone(), hash, id));
+        let schemas = contents.keys().map(|&id| Key::Schema(context.clone(), id));
+        let of_shares = shares.keys().map(|&(hash, copy)| Key::Share(context.clone(), hash, copy));
+        let fetched = self.store.fetch(fingerprints.chain(others).chain(schemas).chain(of_shares)).await?;
+        for (&hash, ids) in &uses {
+            check_uses(context, hash, ids, &fetched, report)?;
+            check_shares(context, hash, &shares, &fetched, report)?;
+        }
+        for (&id, hashes) in &contents {
+            let stands_for = fetched.schema_hash(context, id)?;
+            report
+                .require(stands_for.is_none_or(|hash| hashes.contains(&hash)), || format!("id {id} has another text"));
+        }
+        let counters = self.store.counters(context).await?;
+        for &id in contents.keys() {
+            // No counter gives out 0, and an import of it counts as 1 (`Store::raise_counter`).
+            let passed = counters.iter().any(|counter| counter.has_passed(id.max(SchemaId::FIRST)));
+            report.require(passed, || format!("no counter has passed id {id}: {counters:?}"));
+        }
+        for counter in counters {
+            report.need(&Key::Counter(context.clone(), counter.first));
+        }
+        Ok(())
+    }
+}
+
+/// For each content and copy: one of its subjects, and the ids of the rows that are counted there.
+type Shares<'a> = BTreeMap<(Sha256Hash, u8), (&'a Subject, Vec<SchemaId>)>;
+
+/// Each share counts its rows. The open ones have the current id, and the fingerprint knows exactly these.
+fn check_shares(
+    context: &ContextName,
+    hash: Sha256Hash,
+    shares: &Shares<'_>,
+    fetched: &Fetched,
+    report: &mut Report,
+) -> Result<(), StoreError> {
+    let (current, mut open) = (fetched.fingerprint(context, hash)?, 0);
+    for ((_, copy), (subject, ids)) in shares.range((hash, 0)..=(hash, u8::MAX)) {
+        report.need(&Key::share(subject, hash));
+        let Some(share) = fetched.share(subject, hash)? else { continue };
+        let counts = share.uses == ids.len() as u64 && ids.iter().all(|id| *id == share.id);
+        let is_current = current.as_ref().is_some_and(|current| current.id == share.id);
+        report.require(counts && (share.closed || is_current), || {
+            format!("{share:?} of {current:?} is used with {ids:?}")
+        });
+        open |= u16::from(!share.closed) << copy;
+    }
+    report.require(current.as_ref().map_or(0, |current| current.open_shares) == open, || {
+        format!("{current:?}: open shares {open}")
+    });
+    Ok(())
+}
+
+const SECOND_ID: &str = " has more than one id: ";
+
+/// Whether a violation may come from an import, which can give a content a second id.
+pub fn comes_of_imports(violation: &str) -> bool {
+    violation.contains(SECOND_ID)
+}
+
+/// Each id of a content is counted in the right place: in the fingerprint if it is the current id, else beside it.
+fn check_uses(
+    context: &ContextName,
+    hash: Sha256Hash,
+    ids: &BTreeMap<SchemaId, u64>,
+    fetched: &Fetched,
+    report: &mut Report,
+) -> Result<(), StoreError> {
+    report.require(ids.len() == 1, || format!("content {hash}{SECOND_ID}{:?}", ids.keys()));
+    let current = fetched.fingerprint(context, hash)?;
+    if let Some(current) = &current {
+        report.require(ids.contains_key(&current.id), || format!("content {hash}: fingerprint says id {}", current.id));
+    }
+    for (&id, &uses) in ids {
+        let current = current.clone().filter(|current| current.id == id);
+        // A content that was never imported has no entry besides the fingerprint.
+        let (key, counted) = if current.is_some() || ids.len() == 1 && fetched.other_id(context, hash, id)?.is_none() {
+            (Key::Fingerprint(context.clone(), hash), current)
+        } else {
+            (Key::OtherId(context.clone(), hash, id), fetched.other_id(context, hash, id)?)
+        };
+        report.need(&key);
+        let Some(counted) = counted else { continue };
+        report.require(counted.uses == uses, || format!("id {id}: {} uses counted, {uses} found", counted.uses));
+        counted.chunks.iter().flat_map(|chunks| chunks.keys(hash)).for_each(|chunk| report.need(&chunk));
+    }
+    Ok(())
+}

@@ -1,0 +1,65 @@
+//! A schema by id.
+
+use crate::StoreError;
+use crate::protocol::key::Key;
+use crate::references::intent::{INTENT, IntentId};
+use crate::table::attributes::{Attributes, number, wrong};
+use crate::table::{Item, Value};
+use crate::versions::row;
+use registrar_model::{Guid, SchemaContent, Sha256Hash};
+
+pub(crate) const CHUNKS: &str = "ck";
+
+/// The schema of an id.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SchemaItem {
+    /// Hash of the exact content.
+    pub hash: Sha256Hash,
+    /// The name of the content everywhere.
+    pub guid: Guid,
+    /// The content.
+    pub content: SchemaContent,
+}
+
+/// A schema item whose body may still have to be fetched.
+pub(crate) struct SchemaHead<'a> {
+    pub(crate) hash: Sha256Hash,
+    pub(crate) guid: Guid,
+    pub(crate) chunks: Option<Chunks>,
+    pub(crate) body: Option<&'a [u8]>,
+}
+
+impl<'a> SchemaHead<'a> {
+    pub(crate) fn decode(item: &'a Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(item);
+        Ok(Self {
+            hash: Sha256Hash(item.digest(row::HASH)?),
+            guid: Guid(item.digest(row::GUID)?),
+            chunks: Chunks::decode(&item)?,
+            body: item.optional_binary(row::BODY)?,
+        })
+    }
+}
+
+/// The items of a body that is too large for one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Chunks {
+    pub(crate) intent: IntentId,
+    pub(crate) count: u16,
+}
+
+impl Chunks {
+    /// Their keys in order; `hash` is that of the exact content.
+    pub fn keys(self, hash: Sha256Hash) -> Vec<Key> {
+        (0..self.count).map(|number| Key::Chunk(hash, self.intent, number)).collect()
+    }
+
+    pub(crate) fn attributes(self) -> [(&'static str, Value<'static>); 2] {
+        [(CHUNKS, number(self.count)), (INTENT, self.intent.value())]
+    }
+
+    pub(crate) fn decode(item: &Attributes<'_>) -> Result<Option<Self>, StoreError> {
+        let Some(count) = item.optional_number::<u8>(CHUNKS)? else { return Ok(None) };
+        Ok(Some(Self { count: count.into(), intent: IntentId::decode(item)?.ok_or_else(|| wrong(INTENT, None))? }))
+    }
+}

@@ -1,0 +1,78 @@
+//! The uses of a popular id, counted apart from its fingerprint (`docs/internals/storage.md`, "Shares").
+
+use super::fingerprint::{Share, USES};
+use crate::protocol::key::Key;
+use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
+use crate::references::intent::CLOSED;
+use crate::table::attributes::number;
+use crate::table::{Change, Edit, Test, Value};
+use crate::versions::row::ID;
+use registrar_model::SchemaId;
+
+/// One share before and after a transaction.
+pub(crate) struct ShareChange {
+    before: Option<Share>,
+    after: Option<Share>,
+    is_used: bool,
+}
+
+impl ShareChange {
+    pub(crate) fn of(share: Option<Share>) -> Self {
+        Self { before: share, after: share, is_used: false }
+    }
+
+    pub(crate) fn exists(&self) -> bool {
+        self.after.is_some()
+    }
+
+    /// Counts a use of the content's current id. Returns false if the share is of an earlier id.
+    pub(crate) fn take(&mut self, id: SchemaId) -> bool {
+        let share = self.after.get_or_insert(Share { id, uses: 0, closed: false });
+        let takes = share.id == id && !share.closed;
+        share.uses += u64::from(takes);
+        self.is_used |= takes;
+        takes
+    }
+
+    /// Gives a use back. The share goes with its last one.
+    pub(crate) fn release(&mut self, id: SchemaId) -> Result<(), PlanError> {
+        let share = self.after.as_mut().filter(|share| share.id == id).ok_or(PlanError::Inconsistent)?;
+        share.uses = share.uses.saturating_sub(1);
+        self.after.take_if(|share| share.uses == 0);
+        self.is_used = true;
+        Ok(())
+    }
+
+    /// 1 if an open share comes, −1 if one goes.
+    pub(crate) fn opened(&self) -> i64 {
+        let open = |share: Option<Share>| i64::from(share.is_some_and(|share| !share.closed));
+        open(self.after) - open(self.before)
+    }
+
+    /// With `closes`, the share is closed if it stays.
+    pub(crate) fn write(&self, plan: &mut Plan, key: Key, closes: bool) {
+        let mut edits = Vec::from_iter(closes.then_some(Edit::Set(CLOSED, Value::Flag(true))));
+        let mut tests = Vec::new();
+        let change = match (self.before, self.after) {
+            (Some(before), after) if self.is_used => {
+                tests.push(Test::Is(ID, number(before.id.get())));
+                tests.extend((!before.closed).then_some(Test::Unset(CLOSED)));
+                if let Some(after) = after {
+                    tests.push(Test::Above(USES, before.uses.saturating_sub(after.uses)));
+                    edits.push(Edit::Add(USES, after.uses.wrapping_sub(before.uses).cast_signed()));
+                    Change::Update(edits)
+                } else {
+                    tests.push(Test::Counts(USES, before.uses));
+                    Change::Delete
+                }
+            }
+            (None, Some(new)) => {
+                tests.push(Test::Absent);
+                Change::Put(vec![(ID, number(new.id.get())), (USES, number(new.uses))])
+            }
+            _ if closes => Change::Update(edits),
+            _ => return,
+        };
+        plan.push(key, change, tests.into_iter().map(|test| Guard::new(GuardName::ShareSeen, test)).collect());
+    }
+}

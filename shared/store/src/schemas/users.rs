@@ -1,0 +1,44 @@
+//! The subjects that use a schema id.
+
+use super::key::{schema_pk, usage_prefix, usages_of};
+use super::usage::Usage;
+use crate::protocol::key::Key;
+use crate::protocol::names::Names;
+use crate::{Store, StoreError};
+use registrar_model::{ContextName, NamePattern, SchemaId, Subject, Version};
+
+/// The users of an id that are not taken yet.
+#[derive(Debug)]
+pub struct Users {
+    context: ContextName,
+    names: Names,
+}
+
+impl Users {
+    /// The users `among` some names and after one, of which `expected` will probably be taken. Reads nothing yet.
+    pub fn new(
+        context: &ContextName,
+        id: SchemaId,
+        among: &[NamePattern],
+        after: Option<&Subject>,
+        expected: usize,
+    ) -> Self {
+        let after = after.map(|after| Key::Usage(after.clone(), id, Version::MAX).sk());
+        let keys = among.iter().map(|names| NamePattern::Prefix(usages_of(names)));
+        Self { context: context.clone(), names: Names::new(schema_pk(context, id), keys, after, expected) }
+    }
+
+    /// The next `count` subjects, each with the version of the id that was written last. There are no more if they are fewer.
+    pub async fn take(&mut self, store: &Store, count: usize) -> Result<Vec<Usage>, StoreError> {
+        let mut users = Vec::new();
+        while users.len() < count {
+            self.names.fill(store).await?;
+            let Some(first) = self.names.ready.pop_front() else { break };
+            let same = usage_prefix(&Usage::decode(&self.context, &first)?.subject);
+            let next = || self.names.ready.pop_front_if(|next| next.sort_key().starts_with(&same));
+            let items: Vec<_> = std::iter::once(first).chain(std::iter::from_fn(next)).collect();
+            users.extend(store.written_last(&self.context, &items).await?);
+        }
+        Ok(users)
+    }
+}

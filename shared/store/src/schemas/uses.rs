@@ -1,0 +1,265 @@
+//! Counts how many versions use an id. The schema is created with the first of them and removed with the last.
+
+use super::fingerprint::{Fingerprint, OPEN_SHARES, Share, TYPE, USES};
+use super::item::Chunks;
+use super::share::ShareChange;
+use crate::protocol::key::{COPIES, Key, Scope};
+use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
+use crate::references::intent::INTENT;
+use crate::table::attributes::{binary, number, text};
+use crate::table::{Change, Edit, Test};
+use crate::versions::row::{GUID, ID, VersionRow};
+use crate::{Fetched, Gauge, StoreError};
+use registrar_model::{ContextName, Guid, SchemaId, SchemaType, Sha256Hash, Subject};
+use std::collections::BTreeMap;
+
+/// The ids of a content, as they were read for one subject.
+#[derive(Clone, Debug, Default)]
+pub struct ContentIds {
+    /// The content's current id.
+    pub fingerprint: Option<Fingerprint>,
+    /// The entry of the id that was asked for, where that is not the current one.
+    other: Option<Fingerprint>,
+    /// The share that counts for the subject.
+    pub share: Option<Share>,
+}
+
+impl ContentIds {
+    /// The keys that [`ContentIds::read`] needs. `id` is that of a row or of an import. The share is not among them, since a new
+    /// content has none.
+    pub fn keys(subject: &Subject, hash: Sha256Hash, id: Option<SchemaId>) -> Vec<Key> {
+        let mut keys = vec![Key::Fingerprint(subject.context().clone(), hash)];
+        keys.extend(id.map(|id| Key::OtherId(subject.context().clone(), hash, id)));
+        keys
+    }
+
+    /// Puts together what was fetched.
+    pub fn read(
+        fetched: &Fetched,
+        subject: &Subject,
+        hash: Sha256Hash,
+        id: Option<SchemaId>,
+    ) -> Result<Self, StoreError> {
+        let other = id.map(|id| fetched.other_id(subject.context(), hash, id)).transpose()?.flatten();
+        Ok(Self {
+            fingerprint: fetched.fingerprint(subject.context(), hash)?,
+            other,
+            share: fetched.share(subject, hash)?,
+        })
+    }
+
+    /// The content's current id.
+    pub fn current(&self) -> Option<SchemaId> {
+        self.fingerprint.as_ref().map(|fingerprint| fingerprint.id)
+    }
+
+    /// Whether the content is stored under any of the ids that were read.
+    pub fn is_known(&self) -> bool {
+        self.known().next().is_some()
+    }
+
+    /// Whether the content is stored under this id.
+    pub fn has(&self, id: SchemaId) -> bool {
+        self.known().any(|known| known.id == id)
+    }
+
+    /// Whether the content is stored in chunks.
+    pub fn has_chunks(&self) -> bool {
+        self.known().any(|known| known.chunks.is_some())
+    }
+
+    fn known(&self) -> impl Iterator<Item = &Fingerprint> {
+        self.fingerprint.iter().chain(&self.other)
+    }
+}
+
+/// A row that is deleted permanently.
+#[derive(Clone, Debug)]
+pub struct DeletedRow {
+    /// The row.
+    pub row: VersionRow,
+    /// The ids of its content.
+    pub ids: ContentIds,
+}
+
+impl DeletedRow {
+    /// The keys that [`DeletedRow::read`] needs.
+    pub fn keys(subject: &Subject, row: &VersionRow) -> Vec<Key> {
+        let mut keys = ContentIds::keys(subject, row.hash, Some(row.id));
+        keys.extend(row.in_share.then(|| Key::share(subject, row.hash)));
+        keys
+    }
+
+    /// Puts together what was fetched after the row.
+    pub fn read(fetched: &Fetched, subject: &Subject, row: VersionRow) -> Result<Self, StoreError> {
+        Ok(Self { ids: ContentIds::read(fetched, subject, row.hash, Some(row.id))?, row })
+    }
+}
+
+/// Uses of ids by one subject in one transaction, added up so that each item is touched once.
+pub(crate) struct UseLedger<'a> {
+    subject: &'a Subject,
+    contents: BTreeMap<Sha256Hash, Content>,
+}
+
+/// The ids of one content, before and after the transaction.
+pub(crate) struct Content {
+    before: Option<Fingerprint>,
+    current: Option<SchemaId>,
+    /// The uses of each id. Those of the current id are in the fingerprint item, the others in items beside it.
+    ids: BTreeMap<SchemaId, IdUses>,
+    share: ShareChange,
+}
+
+struct IdUses {
+    before: u64,
+    after: u64,
+    guid: Guid,
+    chunks: Option<Chunks>,
+    schema_type: Option<SchemaType>,
+}
+
+impl<'a> UseLedger<'a> {
+    pub(crate) fn new(subject: &'a Subject) -> Self {
+        Self { subject, contents: BTreeMap::new() }
+    }
+
+    /// A content with its ids as they were read. The first reading of each item counts.
+    pub(crate) fn content(&mut self, hash: Sha256Hash, ids: &ContentIds) -> &mut Content {
+        let content = self.contents.entry(hash).or_insert_with(|| Content {
+            before: ids.fingerprint.clone(),
+            current: ids.current(),
+            ids: BTreeMap::new(),
+            share: ShareChange::of(ids.share),
+        });
+        for known in ids.known() {
+            content.ids.entry(known.id).or_insert_with(|| IdUses::of(known));
+        }
+        content
+    }
+
+    /// A version gives its id up. The items that were read must know of that use.
+    pub(crate) fn release(&mut self, DeletedRow { row, ids }: &DeletedRow) -> Result<(), PlanError> {
+        let content = self.content(row.hash, ids);
+        if row.in_share {
+            content.share.release(row.id)?;
+            if content.share.exists() {
+                return Ok(());
+            }
+        }
+        let uses = content.ids.get_mut(&row.id).ok_or(PlanError::Inconsistent)?;
+        uses.after = uses.after.checked_sub(1).ok_or(PlanError::Inconsistent)?;
+        Ok(())
+    }
+
+    pub(crate) fn write(self, plan: &mut Plan) {
+        let copy = Scope::copy_for(self.subject);
+        for (hash, content) in self.contents {
+            content.write(plan, self.subject.context(), hash, copy);
+        }
+    }
+}
+
+impl Content {
+    /// A version takes an id, which becomes the current one. Returns whether the use is counted in the share.
+    pub(crate) fn take(&mut self, id: SchemaId, guid: Guid, chunks: Option<Chunks>, schema_type: SchemaType) -> bool {
+        let had_share = self.share.exists();
+        let in_share = self.current == Some(id) && self.share.take(id);
+        self.current = Some(id);
+        if !(in_share && had_share) {
+            let unused = IdUses { before: 0, after: 0, guid, chunks, schema_type: Some(schema_type) };
+            self.ids.entry(id).or_insert(unused).after += 1;
+        }
+        in_share
+    }
+
+    fn write(self, plan: &mut Plan, context: &ContextName, hash: Sha256Hash, copy: u8) {
+        let after = self.current.filter(|id| self.ids.get(id).is_some_and(|uses| uses.after > 0));
+        self.write_current(plan, Key::Fingerprint(context.clone(), hash), after, copy);
+        self.write_shares(plan, context, hash, copy);
+        let before = self.before.as_ref().map(|fingerprint| fingerprint.id);
+        for (&id, uses) in &self.ids {
+            let was_beside = before != Some(id) && uses.before > 0;
+            let is_beside = after != Some(id) && uses.after > 0;
+            write_beside(plan, Key::OtherId(context.clone(), hash, id), id, uses, was_beside, is_beside);
+            if uses.before > 0 && uses.after == 0 {
+                forget_schema(plan, context, hash, id, uses);
+            }
+        }
+    }
+
+    fn write_current(&self, plan: &mut Plan, key: Key, after: Option<SchemaId>, copy: u8) {
+        let after = after.and_then(|id| self.ids.get(&id).map(|uses| (id, uses)));
+        let Some(before) = &self.before else {
+            if let Some((id, uses)) = after {
+                plan.push(key, uses.put(id), vec![Guard::new(GuardName::FingerprintAbsent, Test::Absent)]);
+            }
+            return;
+        };
+        let mut guards = vec![Guard::new(GuardName::FingerprintSeen, Test::Is(ID, number(before.id.get())))];
+        let Some((_, uses)) = after.filter(|(id, _)| *id == before.id) else {
+            guards.extend(IdUses::of(before).exactly());
+            guards.push(Guard::new(GuardName::FingerprintUses, Test::Counts(OPEN_SHARES, before.open_shares.into())));
+            return plan.push(key, after.map_or(Change::Delete, |(id, uses)| uses.put(id)), guards);
+        };
+        let changes =
+            [(USES, uses.after.wrapping_sub(uses.before).cast_signed()), (OPEN_SHARES, self.share.opened() << copy)];
+        let edits: Vec<Edit> =
+            changes.into_iter().filter(|(_, more)| *more != 0).map(|(name, more)| Edit::Add(name, more)).collect();
+        if uses.after < uses.before {
+            guards.push(Guard::new(GuardName::FingerprintUses, Test::Above(USES, uses.before - uses.after)));
+        }
+        if !edits.is_empty() {
+            plan.push(key, Change::Update(edits), guards);
+        }
+    }
+
+    /// Writes the subject's own share. If the content gets another id, all open shares are closed.
+    fn write_shares(&self, plan: &mut Plan, context: &ContextName, hash: Sha256Hash, own: u8) {
+        let replaced = self.before.as_ref().filter(|before| self.current != Some(before.id));
+        let closes = |copy: u8| replaced.is_some_and(|before| before.open_shares >> copy & 1 == 1);
+        self.share.write(plan, Key::Share(context.clone(), hash, own), closes(own));
+        for copy in (0..COPIES).filter(|&copy| copy != own && closes(copy)) {
+            ShareChange::of(None).write(plan, Key::Share(context.clone(), hash, copy), true);
+        }
+    }
+}
+
+impl IdUses {
+    fn of(known: &Fingerprint) -> Self {
+        let Fingerprint { uses, guid, chunks, schema_type, .. } = *known;
+        Self { before: uses, after: uses, guid, chunks, schema_type }
+    }
+
+    fn put(&self, id: SchemaId) -> Change {
+        let mut item = vec![(ID, number(id.get())), (USES, number(self.after)), (GUID, binary(self.guid.0))];
+        item.extend(self.schema_type.map(|schema_type| (TYPE, text(schema_type.name()))));
+        item.extend(self.chunks.into_iter().flat_map(Chunks::attributes));
+        Change::Put(item)
+    }
+
+    /// The item is as it was read. An id that was deleted and imported again has other chunks.
+    fn exactly(&self) -> Vec<Guard> {
+        let chunks = self.chunks.map(|chunks| Test::Is(INTENT, chunks.intent.value()));
+        let tests = chunks.into_iter().chain([Test::Counts(USES, self.before)]);
+        tests.map(|test| Guard::new(GuardName::FingerprintUses, test)).collect()
+    }
+}
+
+fn write_beside(plan: &mut Plan, key: Key, id: SchemaId, uses: &IdUses, was: bool, is: bool) {
+    match (was, is) {
+        (false, false) => {}
+        (false, true) => plan.push(key, uses.put(id), Vec::new()),
+        (true, false) => plan.push(key, Change::Delete, uses.exactly()),
+        (true, true) if uses.before == uses.after => {}
+        (true, true) => plan.push(key, Change::Update(vec![Edit::Set(USES, number(uses.after))]), uses.exactly()),
+    }
+}
+
+fn forget_schema(plan: &mut Plan, context: &ContextName, hash: Sha256Hash, id: SchemaId, uses: &IdUses) {
+    plan.counts[uses.schema_type.map_or(Gauge::UntypedSchemas, Gauge::of)] -= 1;
+    let chunks = uses.chunks.into_iter().flat_map(|chunks| chunks.keys(hash));
+    for key in chunks.chain([Key::Schema(context.clone(), id), Key::Guid(uses.guid, context.clone(), id)]) {
+        plan.push(key, Change::Delete, Vec::new());
+    }
+}

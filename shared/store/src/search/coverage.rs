@@ -1,0 +1,63 @@
+//! Whether every version has its search hint. A search relies on the hints only then, and otherwise reads every subject.
+//!
+//! The layout item says so. Whoever leaves a version without a hint takes that statement back first.
+
+use super::hints::GapFinder;
+use crate::protocol::key::Key;
+use crate::table::attributes::{Attributes, number, text};
+use crate::table::{Change, Edit, Item, Test, Value};
+use crate::{HintMaker, ProtocolStep, Store, StoreError, layout};
+
+/// One of the two texts, or the random number of a repair that has begun.
+const COVERAGE: &str = "hc";
+const COMPLETE: &str = "complete";
+const INCOMPLETE: &str = "incomplete";
+/// 0.1.0 marks a table that it has begun with hints and census. Without the mark its processes say that their numbers need a recount.
+const BEGUN_EMPTY: &str = "cs";
+
+pub(crate) fn complete() -> (&'static str, Value<'static>) {
+    (COVERAGE, text(COMPLETE))
+}
+
+fn is_complete(layout: &Item) -> Result<bool, StoreError> {
+    layout.get(COVERAGE).map_or_else(|| Attributes::of(layout).flag(BEGUN_EMPTY), |said| Ok(said == text(COMPLETE)))
+}
+
+impl Store {
+    /// Whether every version has its hint. A table without a layout has no version.
+    pub async fn has_all_hints(&self) -> Result<bool, StoreError> {
+        self.get(&Key::Layout).await?.as_ref().map_or(Ok(true), is_complete)
+    }
+
+    /// Notes that a version lacks its hint, or is about to. It writes only the first time.
+    pub async fn note_missing_hint(&self) -> Result<(), StoreError> {
+        if self.enabled(ProtocolStep::SearchHint)
+            && self.get(&Key::Layout).await?.is_some_and(|item| item.get(COVERAGE) != Some(text(INCOMPLETE)))
+        {
+            self.set_coverage(text(INCOMPLETE), layout::test()).await?;
+        }
+        Ok(())
+    }
+
+    /// Writes the hints that are missing, removes the stale ones, and returns how many that were. Other writers may run. If one
+    /// of them leaves out a hint meanwhile, the hints still count as incomplete afterwards.
+    pub async fn complete_hints(&self, hint_of: HintMaker) -> Result<usize, StoreError> {
+        let repair = number(self.runtime().entropy.next());
+        self.for_step().set_coverage(repair.clone(), layout::test()).await?;
+        let mut finder = GapFinder::default();
+        self.scan_each(|address, _| {
+            finder.note(&(address.pk, address.sk));
+            Ok(())
+        })
+        .await?;
+        let changed = self.reindex_each(finder.subjects_with_gaps(), hint_of).await?;
+        self.for_step().set_coverage(text(COMPLETE), Test::Is(COVERAGE, repair)).await?;
+        Ok(changed)
+    }
+
+    async fn set_coverage(&self, coverage: Value<'static>, test: Test) -> Result<(), StoreError> {
+        let change = Change::Update(vec![Edit::Set(COVERAGE, coverage), Edit::Remove(BEGUN_EMPTY)]);
+        self.update(Key::Layout, change, Some(test)).await?;
+        Ok(())
+    }
+}

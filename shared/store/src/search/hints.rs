@@ -1,0 +1,208 @@
+//! Writing and repairing search hints (`docs/internals/storage.md`, "Search hints").
+//!
+//! A subject has one hint for each lookup row. It is written before the commit that makes the row, and removed in the transaction
+//! that removes the row. The store does not know what its tokens mean.
+
+use super::key::{HINT_DIGITS, search_hints_of, search_hints_pk};
+use crate::protocol::key::{Key, NAME_END, unescape};
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::protocol::scan::SIDE_BY_SIDE;
+use crate::subjects::head::{PURGE_REVISION, REVISION};
+use crate::subjects::key::shard_of;
+use crate::table::attributes::{Attributes, binary, number};
+use crate::table::{Change, Edit, Item, Outcome, Range, Test};
+use crate::verify::subject_of;
+use crate::{Items, PlanName, ProtocolStep, Store, StoreError, VersionRow};
+use futures_util::future::try_join_all;
+use registrar_model::{ContextName, SchemaContent, Sha256Hash, Subject};
+use std::collections::{BTreeMap, BTreeSet};
+
+const TOKENS: &str = "tk";
+/// Most hints that one transaction repairs.
+const GROUP: usize = 90;
+
+/// Makes the tokens of a content.
+pub type HintMaker = fn(&SchemaContent) -> Vec<u8>;
+
+/// How the hints of a table differ from its lookup rows.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct HintGaps {
+    /// Contents without a hint. No search finds them.
+    pub missing: usize,
+    /// Hints without a content. They cost reads, and are never shown.
+    pub stale: usize,
+    /// Every subject with a content or a hint.
+    subjects: BTreeSet<Subject>,
+}
+
+impl HintGaps {
+    /// Compares the keys of all items of a table.
+    pub fn of(items: &Items) -> Self {
+        let mut finder = GapFinder::default();
+        for address in items.keys() {
+            finder.note(address);
+        }
+        let count =
+            |wanted: Presence| finder.hints.values().flat_map(BTreeMap::values).filter(|&&is| is == wanted).count();
+        let (missing, stale) = (count(Presence { row: true, hint: false }), count(Presence { row: false, hint: true }));
+        Self { missing, stale, subjects: finder.hints.into_keys().collect() }
+    }
+}
+
+/// Compares hints with lookup rows by their keys, which may come in any order.
+#[derive(Debug, Default)]
+pub(crate) struct GapFinder {
+    /// By the digits of the hash.
+    hints: BTreeMap<Subject, BTreeMap<String, Presence>>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Presence {
+    row: bool,
+    hint: bool,
+}
+
+impl GapFinder {
+    pub(crate) fn note(&mut self, address: &(String, String)) {
+        let digits = address.1.strip_prefix("L#").and_then(|hash| hash.get(..HINT_DIGITS));
+        if let Some((digits, subject)) = digits.and_then(|digits| Some((digits, subject_of(address)?))) {
+            self.presence(subject, digits).row = true;
+        } else if let Some((subject, (_, digits))) = hinted_subject(address).zip(address.1.rsplit_once(NAME_END)) {
+            self.presence(subject, digits).hint = true;
+        }
+    }
+
+    fn presence(&mut self, subject: Subject, digits: &str) -> &mut Presence {
+        self.hints.entry(subject).or_default().entry(digits.to_owned()).or_default()
+    }
+
+    pub(crate) fn subjects_with_gaps(&self) -> Vec<&Subject> {
+        let has_gap = |hints: &BTreeMap<String, Presence>| hints.values().any(|is| is.row != is.hint);
+        self.hints.iter().filter(|(_, hints)| has_gap(hints)).map(|(subject, _)| subject).collect()
+    }
+}
+
+impl Store {
+    /// Notes the tokens of a content that a subject is about to get. Idempotent; a hint whose version never comes does no harm.
+    pub async fn put_search_hint(
+        &self,
+        subject: &Subject,
+        equality: Sha256Hash,
+        tokens: Vec<u8>,
+    ) -> Result<(), StoreError> {
+        if self.enabled(ProtocolStep::SearchHint) {
+            self.update(Key::SearchHint(subject.clone(), equality), put(tokens), None).await?;
+        }
+        Ok(())
+    }
+
+    /// Repairs the hints of every subject of a verification, and returns how many it has written or removed.
+    pub async fn reindex_all(&self, gaps: &HintGaps, hint_of: HintMaker) -> Result<usize, StoreError> {
+        self.reindex_each(gaps.subjects.iter().collect(), hint_of).await
+    }
+
+    pub(crate) async fn reindex_each(&self, subjects: Vec<&Subject>, hint_of: HintMaker) -> Result<usize, StoreError> {
+        let mut changed = 0;
+        for group in subjects.chunks(SIDE_BY_SIDE) {
+            let each = group.iter().map(|subject| async move { self.for_step().reindex(subject, hint_of).await });
+            changed += try_join_all(each).await?.into_iter().sum::<usize>();
+        }
+        Ok(changed)
+    }
+
+    /// Gives a subject exactly the hints of its versions, and returns how many it has written or removed. Other writers may run:
+    /// each transaction raises the revision of the head, so a registration whose hint it removes writes that again.
+    pub async fn reindex(&self, subject: &Subject, hint_of: HintMaker) -> Result<usize, StoreError> {
+        let (mut changed, mut budget) = (0, self.retry_budget());
+        'attempt: loop {
+            // The head is not decoded, since its configuration may be sealed.
+            let head = self.get(&Key::Head(subject.clone())).await?;
+            let revision = head.as_ref().map_or(Ok(0), |head| Attributes::of(head).count(REVISION))?;
+            // The rows of a permanent delete need no hints, and a writer must not pass its sweep.
+            if head.is_some_and(|head| head.get(PURGE_REVISION).is_some()) {
+                return Ok(changed);
+            }
+            let repairs = self.repairs(subject, hint_of).await?;
+            for (group, revision) in repairs.chunks(GROUP).zip(revision..) {
+                let mut plan = Plan::new(PlanName::Reindex);
+                let seen = Guard::new(GuardName::HeadRevision, Test::Counts(REVISION, revision));
+                let raised = Change::Update(vec![Edit::Set(REVISION, number(revision + 1))]);
+                plan.push(Key::Head(subject.clone()), raised, vec![seen]);
+                for (equality, change) in group {
+                    plan.push(Key::SearchHint(subject.clone(), *equality), change.clone(), Vec::new());
+                }
+                if self.commit(plan).await? == Outcome::Overtaken {
+                    budget.conflict("repair search hints").await?;
+                    continue 'attempt;
+                }
+                changed += group.len();
+            }
+            return Ok(changed);
+        }
+    }
+
+    async fn repairs(&self, subject: &Subject, hint_of: HintMaker) -> Result<Vec<(Sha256Hash, Change)>, StoreError> {
+        let rows = self.versions(subject).await?;
+        let contents: BTreeMap<Sha256Hash, VersionRow> = rows.into_iter().map(|row| (row.equality, row)).collect();
+        let stored = self.query(Range::all(hints_pk(subject), search_hints_of(subject.name()))).await?;
+        let mut stored: BTreeMap<&str, &Item> = stored.iter().map(|item| (item.sort_key(), item)).collect();
+        let mut repairs = Vec::new();
+        for (equality, mut row) in contents {
+            let old = stored.remove(&*Key::SearchHint(subject.clone(), equality).sk());
+            let tokens = match self.content_of(subject, &mut row).await {
+                Ok(()) => row.content.as_ref().map(hint_of),
+                // Without the key of a sealed value, the content keeps its hint or gets one that rules nothing out.
+                Err(StoreError::Locked(_)) => old.is_none().then(Vec::new),
+                Err(error) => return Err(error),
+            };
+            // Without a content, another writer has deleted the version.
+            let Some(tokens) = tokens else { continue };
+            if old.is_none_or(|old| tokens_of(old) != Ok(&tokens)) {
+                repairs.push((equality, put(tokens)));
+            }
+        }
+        for sort_key in stored.into_keys() {
+            repairs.push((hash_in(sort_key)?, Change::Delete));
+        }
+        Ok(repairs)
+    }
+
+    async fn content_of(&self, subject: &Subject, row: &mut VersionRow) -> Result<(), StoreError> {
+        if !self.expand(row)? {
+            row.content = self.schema(subject.context(), row.id).await?.map(|schema| schema.content);
+        }
+        Ok(())
+    }
+}
+
+fn put(tokens: Vec<u8>) -> Change {
+    Change::Put(if tokens.is_empty() { Vec::new() } else { vec![(TOKENS, binary(tokens))] })
+}
+
+fn hints_pk(subject: &Subject) -> String {
+    search_hints_pk(subject.context(), shard_of(subject))
+}
+
+pub(crate) fn tokens_of(hint: &Item) -> Result<&[u8], StoreError> {
+    Ok(Attributes::of(hint).optional_binary(TOKENS)?.unwrap_or_default())
+}
+
+/// Returns the name of the subject in the sort key of a hint.
+pub(crate) fn name_in(sort_key: &str) -> Option<&str> {
+    Some(sort_key.strip_prefix('=')?.rsplit_once(NAME_END)?.0)
+}
+
+/// Returns a hash that gives this sort key of a hint.
+fn hash_in(sort_key: &str) -> Result<Sha256Hash, StoreError> {
+    let digits = sort_key.rsplit_once(NAME_END).map(|(_, digits)| digits).filter(|digits| digits.len() == HINT_DIGITS);
+    let half = digits.and_then(|digits| u128::from_str_radix(digits, 16).ok());
+    let half = half.ok_or_else(|| StoreError::Broken(format!("search hint {sort_key:?}")))?.to_be_bytes();
+    Ok(Sha256Hash(std::array::from_fn(|at| half.get(at).copied().unwrap_or(0))))
+}
+
+/// Returns the subject of an item, if it is a hint in its right partition.
+pub(crate) fn hinted_subject((pk, sk): &(String, String)) -> Option<Subject> {
+    let (context, _) = pk.split_once("/T/")?;
+    let subject = Subject::new(ContextName::parse(&unescape(context))?, name_in(sk)?);
+    (hints_pk(&subject) == *pk && hash_in(sk).is_ok()).then_some(subject)
+}

@@ -1,0 +1,21 @@
+//! The keys of search hints.
+
+use crate::protocol::key::{NAME_END, escape};
+use crate::subjects::key::directory_prefix;
+use registrar_model::{ContextName, Sha256Hash, Subject};
+
+/// The key of a search hint has half of a hash, since the longest name leaves no room for all of it.
+pub(crate) const HINT_DIGITS: usize = 32;
+
+pub(crate) fn search_hints_pk(context: &ContextName, shard: u8) -> String {
+    format!("{}/T/{shard}", escape(context.as_str()))
+}
+
+/// How the sort keys of the search hints of a subject start.
+pub(crate) fn search_hints_of(name: &str) -> String {
+    directory_prefix(name) + NAME_END
+}
+
+pub(crate) fn search_hint_sk(subject: &Subject, hash: Sha256Hash) -> String {
+    format!("{}{:.HINT_DIGITS$}", search_hints_of(subject.name()), hash.to_string())
+}

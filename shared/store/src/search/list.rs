@@ -1,0 +1,110 @@
+//! The search hints of one context, subject by subject: their partitions, merged.
+
+use super::hints::{name_in, tokens_of};
+use super::key::{search_hints_of, search_hints_pk};
+use crate::protocol::key::{Key, NAME_END, SHARDS};
+use crate::protocol::names::Names;
+use crate::subjects::key::{directory_prefix, shard_of};
+use crate::subjects::list::{Directory, Listing};
+use crate::{Store, StoreError};
+use futures_util::future::try_join_all;
+use registrar_model::{ContextName, NamePattern, Sha256Hash, Subject, java_order};
+use std::collections::BTreeSet;
+
+/// How many hints the first read of a partition takes. Most hints do not match, so a page needs far more than its length.
+const FIRST_HINTS: usize = 127;
+
+/// The hints of a context that are not taken yet.
+#[derive(Debug)]
+pub struct SearchHints {
+    context: ContextName,
+    source: Source,
+}
+
+#[derive(Debug)]
+enum Source {
+    Hints(Vec<Names>),
+    /// The subject at which the search goes on, and then the directory after it.
+    Directory(Option<Subject>, Directory),
+}
+
+/// A subject that has hints.
+#[derive(Debug)]
+pub struct HintedSubject {
+    /// The subject.
+    pub subject: Subject,
+    /// How many hints it has.
+    pub hints: usize,
+    /// The sort keys of those that passed the test; `None` if the hints were not asked, and every content may match.
+    passed: Option<BTreeSet<String>>,
+}
+
+impl HintedSubject {
+    /// Whether any hint passed the test.
+    pub fn is_candidate(&self) -> bool {
+        self.passed.as_ref().is_none_or(|passed| !passed.is_empty())
+    }
+
+    /// Whether the hint of the content with this equality hash passed the test.
+    pub fn names(&self, equality: Sha256Hash) -> bool {
+        self.passed.as_ref().is_none_or(|passed| passed.contains(&Key::SearchHint(self.subject.clone(), equality).sk()))
+    }
+}
+
+impl SearchHints {
+    /// The hints of the subjects `among`, as [`NamePattern::disjoint`] gives them, from the name `from` on. Reads nothing yet.
+    pub fn new(context: &ContextName, among: &[NamePattern], from: Option<&str>) -> Self {
+        let names = |shard: u8| {
+            let keys = among.iter().filter_map(|names| match names {
+                NamePattern::Prefix(prefix) => Some(directory_prefix(prefix)),
+                NamePattern::Exactly(name) => {
+                    (shard_of(&Subject::new(context.clone(), name)) == shard).then(|| search_hints_of(name))
+                }
+            });
+            let (pk, after) = (search_hints_pk(context, shard), from.map(search_hints_of));
+            Names::new(pk, keys.map(NamePattern::Prefix), after, FIRST_HINTS)
+        };
+        Self { context: context.clone(), source: Source::Hints((0..SHARDS).map(names).collect()) }
+    }
+
+    /// As [`SearchHints::new`], for a table that lacks hints: every subject of the directory is a candidate.
+    pub fn ruling_nothing_out(context: &ContextName, among: &[NamePattern], from: Option<&str>) -> Self {
+        let first = from.filter(|name| among.iter().any(|names| names.matches(name)));
+        let listing = Listing { among: Some(among), after: from, expected: FIRST_HINTS, ..Listing::default() };
+        let first = first.map(|name| Subject::new(context.clone(), name));
+        Self { context: context.clone(), source: Source::Directory(first, Directory::new(context, listing)) }
+    }
+
+    /// The next subject. `test` gets its name and the tokens of each of its hints.
+    pub async fn next(
+        &mut self,
+        store: &Store,
+        test: impl Fn(&str, &[u8]) -> bool,
+    ) -> Result<Option<HintedSubject>, StoreError> {
+        let partitions = match &mut self.source {
+            Source::Hints(partitions) => partitions,
+            Source::Directory(first, directory) => {
+                let subject = match first.take() {
+                    None => directory.next(store).await?.map(|entry| entry.subject),
+                    first => first,
+                };
+                return Ok(subject.map(|subject| HintedSubject { subject, hints: 1, passed: None }));
+            }
+        };
+        if partitions.iter().any(Names::needs_read) {
+            try_join_all(partitions.iter_mut().map(|names| names.fill(store))).await?;
+        }
+        let ready = partitions.iter_mut().map(|names| &mut names.ready).filter(|ready| !ready.is_empty());
+        let Some(first) = ready.min_by(|a, b| java_order(a[0].sort_key(), b[0].sort_key())) else { return Ok(None) };
+        let key = first[0].sort_key();
+        let name = name_in(key).ok_or_else(|| StoreError::Broken(format!("search hint {key:?} lacks {NAME_END:?}")))?;
+        let (subject, mut hints, mut passed) = (Subject::new(self.context.clone(), name), 0, BTreeSet::new());
+        while let Some(item) = first.pop_front_if(|item| name_in(item.sort_key()) == Some(subject.name())) {
+            hints += 1;
+            if test(subject.name(), tokens_of(&item)?) {
+                passed.insert(item.sort_key().to_owned());
+            }
+        }
+        Ok(Some(HintedSubject { subject, hints, passed: Some(passed) }))
+    }
+}

@@ -1,0 +1,45 @@
+//! Writers yield to a change of settings.
+//!
+//! Such a change needs all guard items of its scope at one moment. Under load one of them is always in a transaction. So after
+//! some conflicts the change asks writers to wait. No answer depends on this, nor on the clocks.
+
+use super::item::HELD_UNTIL;
+use crate::Store;
+use crate::protocol::key::{COPIES, Key, Scope};
+use crate::table::attributes::number;
+use crate::table::{Change, Edit, Write};
+use aws_smithy_async::rt::sleep::AsyncSleep;
+use futures_util::future::join_all;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Longer than the longest wait between two sends of a transaction.
+const HOLD_MILLIS: u64 = 500;
+
+impl Store {
+    /// Asks the writers of a scope to wait. The change of the settings ends that, and so does the time.
+    pub(crate) async fn hold(&self, scope: &Scope) {
+        let until = self.runtime().now_millis().saturating_add(HOLD_MILLIS);
+        let ask = |copy| async move {
+            let change = Change::Update(vec![Edit::Set(HELD_UNTIL, number(until))]);
+            let write =
+                Arc::new(Write { address: Key::Settings(scope.clone(), copy).address(), change, tests: Vec::new() });
+            self.shared.table.update(&write).await
+        };
+        // A copy that is busy now is asked after the next conflict. Any other fault also meets the next send, which reports it.
+        join_all((0..COPIES).map(ask)).await;
+    }
+
+    /// Waits for the end of a hold.
+    pub(crate) async fn yield_until(&self, held_until: u64) {
+        if held_until == 0 {
+            return;
+        }
+        let runtime = self.runtime();
+        let held = Duration::from_millis(held_until.saturating_sub(runtime.now_millis()).min(HOLD_MILLIS));
+        if !held.is_zero() {
+            let _wait = self.deadline.wait(runtime);
+            runtime.sleep.sleep(held.min(self.deadline.left(runtime.now()))).await;
+        }
+    }
+}

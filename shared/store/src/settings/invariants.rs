@@ -1,0 +1,23 @@
+//! Settings: all copies are equal, and a large configuration has the stamp of its holder.
+
+use crate::verify::Items;
+use crate::verify::report::{Address, Report, address};
+use crate::{COPIES, Key, Scope};
+
+/// All copies of a scope's settings exist and are equal, or no copy exists. A hold is on each copy by itself.
+pub(crate) fn check_copies(scope: &Scope, found: &Items, report: &mut Report) -> Vec<Address> {
+    let copies: Vec<Address> = (0..COPIES).map(|copy| address(&Key::Settings(scope.clone(), copy))).collect();
+    let contents: Vec<_> = copies
+        .iter()
+        .map(|key| found.get(key).map(|item| item.with("hu", None)).filter(|item| !item.packed().is_empty()))
+        .collect();
+    report.require(contents.windows(2).all(|pair| pair[0] == pair[1]), || format!("copies of {scope:?} differ"));
+    copies
+}
+
+/// A head or guard item with a stamp has an item of configurations with the same.
+pub(crate) fn check_config(holder: &Key, config: &Key, found: &Items, report: &mut Report) -> Address {
+    let stamp = |key| found.get(&address(key)).and_then(|item| item.get("ca"));
+    report.require(stamp(holder) == stamp(config), || format!("{config:?} does not have the stamp of {holder:?}"));
+    address(config)
+}

@@ -1,0 +1,69 @@
+//! Settings of a scope.
+
+use super::codec::decode_config;
+use crate::codec::Vault;
+use crate::content_rules::item::{CONTENT_RULES, PackedRules};
+use crate::keyring::{Keyring, Part, SealPlace};
+use crate::protocol::key::Scope;
+use crate::subjects::head::{APART, CONFIG, MODE, REVISION, decode_mode};
+use crate::table::Item;
+use crate::table::attributes::Attributes;
+use crate::{StoreError, layout};
+use registrar_model::{Config, Mode};
+
+pub(crate) const GLOBAL_CONFIG: &str = "gc";
+pub(crate) const GLOBAL_MODE: &str = "gm";
+pub(crate) const HELD_UNTIL: &str = "hu";
+
+/// Configuration and mode of one level.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SettingsPart {
+    /// The configuration set there.
+    pub config: Option<Box<Config>>,
+    /// The mode set there.
+    pub mode: Option<Mode>,
+}
+
+/// One copy of a scope's settings. Absent reads as nothing set, at revision 0.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SettingsItem {
+    /// Revision: one more with every change.
+    pub revision: u64,
+    /// The top level, or the context.
+    pub own: SettingsPart,
+    /// `.__GLOBAL`; only in the shared scope.
+    pub global: SettingsPart,
+    /// The content rules; only in the shared scope. They lie where the configurations lie.
+    pub content_rules: PackedRules,
+    /// Whether the configurations lie in an item of their own.
+    pub(crate) config_apart: bool,
+    /// Whether it has the layout number, as the guard items of the shared scope do from the first start on.
+    pub has_layout: bool,
+    /// Until when, in milliseconds since the epoch, writers are asked to wait for a change of these settings.
+    pub(crate) held_until: u64,
+}
+
+impl SettingsItem {
+    pub(crate) fn decode(item: Option<&Item>, scope: &Scope, keys: &Keyring) -> Result<Self, StoreError> {
+        let Some(item) = item.map(Attributes::of) else { return Ok(Self::default()) };
+        let part = |part, config, mode| {
+            let vault = Vault { keys, place: SealPlace::Scope(scope, part) };
+            Ok::<_, StoreError>(SettingsPart {
+                config: item
+                    .optional_binary(config)?
+                    .map(|bytes| decode_config(bytes, &vault).map(Box::new))
+                    .transpose()?,
+                mode: decode_mode(&item, mode)?,
+            })
+        };
+        Ok(Self {
+            config_apart: item.get(APART).is_some(),
+            held_until: item.count(HELD_UNTIL)?,
+            has_layout: layout::is_in_guard(&item)?,
+            revision: item.count(REVISION)?,
+            own: part(Part::Own, CONFIG, MODE)?,
+            global: part(Part::Global, GLOBAL_CONFIG, GLOBAL_MODE)?,
+            content_rules: PackedRules(item.optional_binary(CONTENT_RULES)?.map(Into::into)),
+        })
+    }
+}

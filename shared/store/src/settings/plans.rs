@@ -1,0 +1,140 @@
+//! Changing settings.
+
+use super::codec::encode_config;
+use super::item::{GLOBAL_CONFIG, GLOBAL_MODE, SettingsItem};
+use super::large::Placed;
+use crate::audit::fingerprint;
+use crate::codec::Vault;
+use crate::content_rules::item::CONTENT_RULES;
+use crate::keyring::{Keyring, Part, SealPlace};
+use crate::protocol::guards::PlanName;
+use crate::protocol::key::{COPIES, Key, Scope};
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::subjects::directory::{ALIAS, HAS_MODE};
+use crate::subjects::head::{APART, CONFIG, MODE, REVISION};
+use crate::subjects::seen::{Seen, SettingsSeen};
+use crate::table::attributes::{number, text};
+use crate::table::{Change, Edit, Test, Value};
+use crate::{StoreError, layout};
+use registrar_model::{Config, Mode, Sha256Hash};
+
+/// A subject's own settings after a change.
+#[derive(Debug)]
+pub struct SubjectSettings<'a> {
+    /// The subject as it was read.
+    pub seen: Seen<'a>,
+    /// The configuration.
+    pub config: Option<&'a Config>,
+    /// The mode.
+    pub mode: Option<Mode>,
+    /// The keys that seal sensitive values.
+    pub data_keys: &'a Keyring,
+}
+
+/// The transaction that changes a subject's own settings; the subject need not have versions.
+pub fn set_subject_settings(change: &SubjectSettings<'_>) -> Result<Plan, StoreError> {
+    let mut plan = Plan::new(PlanName::SetSubject);
+    let seen = change.seen;
+    let vault = Vault { keys: change.data_keys, place: SealPlace::Subject(seen.subject) };
+    let config = change.config.map(|config| encode_config(config, &vault)).transpose()?;
+    let Placed { mut inline, apart } =
+        Placed::of(Vec::from_iter(config.map(|bytes| (CONFIG, bytes))), seen.next_revision());
+    let alias = change.config.and_then(Config::alias);
+    inline.extend(alias.filter(|_| apart.is_some()).map(|alias| (ALIAS, text(alias.to_owned()))));
+    inline.extend(change.mode.map(|mode| (MODE, mode_value(mode))));
+    let edit = |name| {
+        inline
+            .iter()
+            .find(|(set, _)| *set == name)
+            .map_or(Edit::Remove(name), |(_, value)| Edit::Set(name, value.clone()))
+    };
+    seen.write_head(&mut plan, [CONFIG, APART, ALIAS, MODE].map(edit).into(), Vec::new());
+    write_apart(&mut plan, Key::SubjectConfig(seen.subject.clone()), apart, seen.head.config_apart);
+    if change.mode.is_some() != seen.head.mode.is_some() || alias != seen.head.alias() {
+        list_settings(&mut plan, seen, change.mode.is_some(), alias);
+    }
+    Ok(plan)
+}
+
+fn write_apart(plan: &mut Plan, key: Key, apart: Option<Change>, was_apart: bool) {
+    if let Some(change) = apart.or(was_apart.then_some(Change::Delete)) {
+        plan.push(key, change, Vec::new());
+    }
+}
+
+/// The directory knows which subjects have a mode, for recursive deletes of modes, and which are aliases, for lists.
+fn list_settings(plan: &mut Plan, seen: Seen<'_>, has_mode: bool, alias: Option<&str>) {
+    if !has_mode && alias.is_none() && seen.head.total == 0 {
+        seen.unlist(plan);
+        return;
+    }
+    let mode = if has_mode { Edit::Set(HAS_MODE, Value::Flag(true)) } else { Edit::Remove(HAS_MODE) };
+    let alias = alias.map_or(Edit::Remove(ALIAS), |alias| Edit::Set(ALIAS, text(alias.to_owned())));
+    plan.push(Key::Directory(seen.subject.clone()), Change::Update(vec![mode, alias]), Vec::new());
+}
+
+/// A scope's settings after a change.
+#[derive(Debug)]
+pub struct SettingsChange<'a> {
+    /// Which scope.
+    pub scope: &'a Scope,
+    /// Its revision as read.
+    pub revision: u64,
+    /// The settings that were read, with the change made.
+    pub after: &'a SettingsItem,
+    /// Other scopes that the decision depended on.
+    pub consulted: &'a [SettingsSeen],
+    /// The keys that seal sensitive values.
+    pub data_keys: &'a Keyring,
+}
+
+/// The transaction that changes a scope's settings: all copies at once, so that no registration sees some changed.
+pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
+    let mut plan = Plan::new(PlanName::SetScope);
+    let mut item = vec![(REVISION, number(change.revision + 1))];
+    item.extend((*change.scope == Scope::Shared).then(layout::attribute));
+    let mut configs = Vec::new();
+    let parts = [
+        (Part::Own, &change.after.own, CONFIG, MODE),
+        (Part::Global, &change.after.global, GLOBAL_CONFIG, GLOBAL_MODE),
+    ];
+    for (which, part, config, mode) in parts {
+        let vault = Vault { keys: change.data_keys, place: SealPlace::Scope(change.scope, which) };
+        let value = part.config.as_ref().map(|value| encode_config(value, &vault)).transpose()?;
+        configs.extend(value.map(|bytes| (config, bytes)));
+        item.extend(part.mode.map(|value| (mode, mode_value(value))));
+    }
+    configs.extend(change.after.content_rules.0.as_deref().map(|bytes| (CONTENT_RULES, bytes.to_vec())));
+    let Placed { inline, apart } = Placed::of(configs, change.revision + 1);
+    item.extend(inline);
+    plan.has_layout = change.after.has_layout;
+    for copy in 0..COPIES {
+        let guard = Guard::new(GuardName::ScopeRevision, Test::Counts(REVISION, change.revision));
+        plan.push(Key::Settings(change.scope.clone(), copy), Change::Put(item.clone()), vec![guard]);
+    }
+    write_apart(&mut plan, Key::ScopeConfig(change.scope.clone()), apart, change.after.config_apart);
+    for seen in change.consulted {
+        seen.check(&mut plan);
+    }
+    Ok(plan)
+}
+
+/// How many bytes a configuration takes in the table, but for what sealing adds.
+pub fn stored_size(config: &Config) -> usize {
+    unsealed(config).len()
+}
+
+/// The SHA-256 of a configuration, for the audit.
+pub fn config_fingerprint(config: &Config) -> Sha256Hash {
+    fingerprint(&unsealed(config))
+}
+
+fn unsealed(config: &Config) -> Vec<u8> {
+    let vault = Vault { keys: &Keyring::default(), place: SealPlace::Scope(&Scope::Shared, Part::Own) };
+    // Only sealing can fail, and nothing is sealed without a key.
+    encode_config(config, &vault).unwrap_or_default()
+}
+
+pub(crate) fn mode_value(mode: Mode) -> Value<'static> {
+    text(mode.name())
+}

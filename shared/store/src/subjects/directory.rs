@@ -1,0 +1,66 @@
+//! The list of a context's subjects.
+
+use crate::StoreError;
+use crate::table::attributes::{Attributes, text};
+use crate::table::{Change, Item};
+use registrar_model::{ContextName, Subject};
+
+pub(crate) const STATE: &str = "st";
+pub(crate) const HAS_MODE: &str = "hm";
+pub(crate) const ALIAS: &str = "al";
+pub(crate) const LIVE: &str = "L";
+pub(crate) const ONLY_DISABLED: &str = "X";
+pub(crate) const DELETED: &str = "D";
+
+/// Whether a subject has live versions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ListedState {
+    /// At least one.
+    Live,
+    /// Only soft-deleted ones.
+    OnlyDeleted,
+}
+
+/// A subject that has versions, or a mode or alias of its own.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DirectoryEntry {
+    /// The subject.
+    pub subject: Subject,
+    /// `None` without versions.
+    pub state: Option<ListedState>,
+    /// Whether it has live versions, and all of them are disabled.
+    pub is_disabled: bool,
+    /// Whether a mode is set for it.
+    pub has_mode: bool,
+    /// The alias in its configuration.
+    pub alias: Option<String>,
+}
+
+impl DirectoryEntry {
+    pub(crate) fn decode(context: &ContextName, item: &Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(item);
+        let sk = item.sort_key();
+        let name = sk.strip_prefix('=').ok_or_else(|| StoreError::Broken(format!("directory key {sk}")))?;
+        let stored = item.optional_text(STATE)?;
+        let state = match stored {
+            None => None,
+            Some(LIVE | ONLY_DISABLED) => Some(ListedState::Live),
+            Some(DELETED) => Some(ListedState::OnlyDeleted),
+            Some(other) => return Err(StoreError::Broken(format!("subject state {other}"))),
+        };
+        let alias = item.optional_text(ALIAS)?.map(str::to_owned);
+        let is_disabled = stored == Some(ONLY_DISABLED);
+        Ok(Self {
+            subject: Subject::new(context.clone(), name),
+            state,
+            is_disabled,
+            has_mode: item.flag(HAS_MODE)?,
+            alias,
+        })
+    }
+}
+
+/// The entry of a subject with associations, which always has a live version.
+pub(crate) fn put_live() -> Change {
+    Change::Put(vec![(STATE, text(LIVE))])
+}

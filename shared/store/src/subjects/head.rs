@@ -1,0 +1,101 @@
+//! The head of a subject.
+
+use super::directory::ALIAS;
+use crate::StoreError;
+use crate::codec::Vault;
+use crate::settings::codec::decode_config;
+use crate::table::Item;
+use crate::table::attributes::{Attributes, optional_version};
+use registrar_model::{Config, Mode, Version};
+
+pub(crate) const REVISION: &str = "tag";
+pub(crate) const DELETED_THROUGH: &str = "fl";
+pub(crate) const HIGHEST: &str = "mx";
+pub(crate) const LATEST: &str = "lt";
+pub(crate) const LIVE: &str = "lv";
+pub(crate) const TOTAL: &str = "tt";
+pub(crate) const PURGED: &str = "pv";
+pub(crate) const INCOMING_REFERENCES_REVISION: &str = "ix";
+pub(crate) const PURGE_REVISION: &str = "mk";
+pub(crate) const HAS_REFERENCES: &str = "rr";
+pub(crate) const HAS_DISABLED: &str = "hd";
+pub(crate) const ASSOCIATIONS: &str = "ac";
+pub(crate) const STRONG: &str = "sg";
+pub(crate) const CONFIG: &str = "cf";
+pub(crate) const MODE: &str = "md";
+/// The stamp of configurations that lie apart. Their item has the same.
+pub(crate) const APART: &str = "ca";
+
+/// The state of a subject as a whole. An absent head reads as all zero. It is never removed, so that `revision` only rises.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Head {
+    /// One more with every write to the subject. Every write is conditioned on the revision that it read.
+    pub revision: u64,
+    /// The revision of the last delete of the whole subject: rows created at or before it are deleted.
+    pub deleted_through: u64,
+    /// The highest version, soft-deleted ones included.
+    pub highest: Option<Version>,
+    /// The highest live version that is not disabled.
+    pub latest: Option<Version>,
+    /// How many versions are live.
+    pub live: u64,
+    /// How many versions there are, live or soft-deleted.
+    pub total: u64,
+    /// Grows after each new pin on a version of the subject. With 0, nothing refers to it.
+    pub incoming_references_revision: u64,
+    /// The revision of a permanent delete whose rows are not all swept yet. Until then the subject has no version.
+    pub purge_revision: Option<u64>,
+    /// Whether any version ever had references: only then can a text without references mean one that has some.
+    pub has_references: bool,
+    /// Whether any version was ever disabled: only then do registrations and checks look for one.
+    pub has_disabled: bool,
+    /// How many associations there are with the subject.
+    pub associations: u64,
+    /// How many of them are STRONG: one at most, unless something is wrong.
+    pub strong: u64,
+    /// The subject's own configuration. Boxed, because it is large and rare, and every operation moves heads around.
+    /// One that lies apart is here only after [`Store::fetch_with_configs`](crate::Store::fetch_with_configs).
+    pub config: Option<Box<Config>>,
+    /// Whether the configuration lies in an item of its own.
+    pub(crate) config_apart: bool,
+    /// The alias of such a configuration.
+    alias: Option<Box<str>>,
+    /// The subject's own mode.
+    pub mode: Option<Mode>,
+}
+
+impl Head {
+    /// The alias in the subject's own configuration.
+    pub fn alias(&self) -> Option<&str> {
+        self.config.as_deref().and_then(Config::alias).or(self.alias.as_deref())
+    }
+
+    pub(crate) fn decode(item: Option<&Item>, vault: &Vault<'_>) -> Result<Self, StoreError> {
+        let Some(item) = item.map(Attributes::of) else { return Ok(Self::default()) };
+        // In the order of the stored names.
+        Ok(Self {
+            associations: item.count(ASSOCIATIONS)?,
+            alias: item.optional_text(ALIAS)?.map(Box::from),
+            config_apart: item.get(APART).is_some(),
+            config: item.optional_binary(CONFIG)?.map(|bytes| decode_config(bytes, vault).map(Box::new)).transpose()?,
+            deleted_through: item.count(DELETED_THROUGH)?,
+            has_disabled: item.flag(HAS_DISABLED)?,
+            incoming_references_revision: item.count(INCOMING_REFERENCES_REVISION)?,
+            latest: optional_version(&item, LATEST)?,
+            live: item.count(LIVE)?,
+            mode: decode_mode(&item, MODE)?,
+            purge_revision: item.optional_number(PURGE_REVISION)?,
+            highest: optional_version(&item, HIGHEST)?,
+            has_references: item.flag(HAS_REFERENCES)?,
+            strong: item.count(STRONG)?,
+            revision: item.count(REVISION)?,
+            total: item.count(TOTAL)?,
+        })
+    }
+}
+
+/// A mode attribute, if it is there.
+pub(crate) fn decode_mode(item: &Attributes<'_>, name: &'static str) -> Result<Option<Mode>, StoreError> {
+    let Some(text) = item.optional_text(name)? else { return Ok(None) };
+    Mode::parse(text).map(Some).ok_or_else(|| StoreError::Broken(format!("unknown mode {text}")))
+}

@@ -1,0 +1,68 @@
+//! Subjects: each head agrees with its rows, and the directory with the heads.
+
+use crate::verify::report::{Invariants, Report, SubjectItems};
+use crate::{Key, ListedState, StoreError, VersionRow};
+use registrar_model::ContextName;
+use std::collections::BTreeMap;
+
+impl Invariants<'_> {
+    /// The items behind lists agree with the heads.
+    pub(crate) async fn check_directory(
+        &self,
+        context: &ContextName,
+        all: &[SubjectItems],
+        report: &mut Report,
+    ) -> Result<(), StoreError> {
+        let within = all.iter().filter(|items| items.subject.context() == context);
+        let heads: BTreeMap<_, _> = within.map(|items| (&items.subject, &items.head)).collect();
+        for entry in self.store.directory(context, "").await? {
+            let Some((subject, head)) = heads.get_key_value(&entry.subject) else {
+                continue;
+            };
+            let state = match (head.live, head.total) {
+                (0, 0) => None,
+                (0, _) => Some(ListedState::OnlyDeleted),
+                _ => Some(ListedState::Live),
+            };
+            let says = (entry.state, entry.has_mode, entry.alias.as_deref());
+            let is = (state, head.mode.is_some(), head.alias());
+            report.require(says == is, || format!("{subject}: directory {says:?}, head {is:?} (state, mode, alias)"));
+            report.require(entry.is_disabled == (head.live > 0 && head.latest.is_none()), || {
+                format!("{subject}: directory and head disagree on whether all live versions are disabled")
+            });
+        }
+        Ok(())
+    }
+}
+
+impl SubjectItems {
+    /// The head agrees with the rows.
+    pub(crate) fn check_head(&self, report: &mut Report) {
+        let Self { subject, head, rows, .. } = self;
+        let live: Vec<&VersionRow> = rows.iter().filter(|row| row.is_live(head)).collect();
+        let says = (head.total, head.live, head.highest, head.latest, head.purge_revision);
+        let highest = rows.iter().map(|row| row.version).max();
+        let latest = live.iter().filter(|row| row.may_be_latest(head)).map(|row| row.version).max();
+        let is = (rows.len() as u64, live.len() as u64, highest, latest, None);
+        report.require(says == is, || format!("{subject}: head {says:?}, rows {is:?} (total, live, highest, latest)"));
+        let is_told = head.has_disabled || !rows.iter().any(|row| row.state.is_disabled());
+        report.require(is_told, || format!("{subject}: the head does not say that a version is disabled"));
+        for row in rows {
+            report.require(row.created_at_revision <= head.revision, || {
+                format!("{subject} {}: created after the head's revision", row.version)
+            });
+            report.need(&Key::Version(subject.clone(), row.version));
+            report.need(&Key::Usage(subject.clone(), row.id, row.version));
+        }
+        if !rows.is_empty() || head.mode.is_some() || head.alias().is_some() {
+            report.need(&Key::Directory(subject.clone()));
+        }
+        if !rows.is_empty() && !subject.context().is_default() {
+            report.need(&Key::Context(subject.context().clone()));
+            report.need(&Key::Namesake(subject.clone()));
+        }
+        if head.associations > 0 {
+            report.need(&Key::Associated(subject.clone()));
+        }
+    }
+}

@@ -1,0 +1,27 @@
+//! The keys of subjects and of their lists.
+
+use crate::protocol::key::{SHARDS, escape, fnv1a};
+use registrar_model::{ContextName, Subject};
+
+pub(crate) const HEAD: &str = "!";
+
+pub(crate) fn subject_pk(subject: &Subject) -> String {
+    [&escape(subject.context().as_str()), "/S/", &escape(subject.name())].concat()
+}
+
+pub(crate) fn directory_pk(context: &ContextName, shard: u8) -> String {
+    format!("{}/D/{shard}", escape(context.as_str()))
+}
+
+/// Sort keys of a directory start so, since a subject may be empty and a sort key may not.
+pub(crate) fn directory_prefix(name: &str) -> String {
+    format!("={name}")
+}
+
+pub(crate) fn namesake_pk(name: &str) -> String {
+    format!("N/{}", escape(name))
+}
+
+pub(crate) fn shard_of(subject: &Subject) -> u8 {
+    u8::try_from(fnv1a(subject.name().as_bytes()) % u64::from(SHARDS)).unwrap_or_default()
+}

@@ -1,0 +1,102 @@
+//! The subjects of one context: the partitions of its directory, merged.
+
+use super::directory::DirectoryEntry;
+use super::key::{directory_pk, directory_prefix};
+use crate::associations::key::associated_pk;
+use crate::protocol::key::{Key, SHARDS};
+use crate::protocol::names::Names;
+use crate::{Store, StoreError};
+use futures_util::future::try_join_all;
+use registrar_model::{ContextName, NamePattern, Subject, java_order};
+
+/// Partitions are not equally full, so each is read for this many entries more than its part.
+const SLACK: usize = 8;
+
+/// Which entries to read.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Listing<'a> {
+    /// The beginning of their names.
+    pub prefix: &'a str,
+    /// Only these names, as [`NamePattern::disjoint`] gives them.
+    pub among: Option<&'a [NamePattern]>,
+    /// Only names after this one.
+    pub after: Option<&'a str>,
+    /// Only subjects that have associations. Their entries say nothing of mode and alias.
+    pub associated: bool,
+    /// How many will probably be taken.
+    pub expected: usize,
+}
+
+/// The entries of a context that are not taken yet.
+#[derive(Debug)]
+pub struct Directory {
+    context: ContextName,
+    partitions: Vec<Names>,
+}
+
+impl Directory {
+    /// Reads nothing yet.
+    pub fn new(context: &ContextName, listing: Listing<'_>) -> Self {
+        let pks = if listing.associated {
+            vec![associated_pk(context)]
+        } else {
+            (0..SHARDS).map(|shard| directory_pk(context, shard)).collect()
+        };
+        let part = listing.expected / pks.len();
+        let expected = part.saturating_add(part / 4 + SLACK);
+        let all = [NamePattern::ALL];
+        let names = |pk: String| {
+            let is_here =
+                |name: &str| listing.associated || Key::Directory(Subject::new(context.clone(), name)).pk() == pk;
+            let keys = listing.among.unwrap_or(&all).iter().filter_map(|names| match names.within(listing.prefix)? {
+                NamePattern::Prefix(prefix) => Some(NamePattern::Prefix(directory_prefix(&prefix))),
+                NamePattern::Exactly(name) => is_here(&name).then(|| NamePattern::Exactly(directory_prefix(&name))),
+            });
+            Names::new(pk.clone(), keys, listing.after.map(directory_prefix), expected)
+        };
+        Self { context: context.clone(), partitions: pks.into_iter().map(names).collect() }
+    }
+
+    /// Reads what the next entry needs, all partitions side by side.
+    pub async fn fill(&mut self, store: &Store) -> Result<(), StoreError> {
+        if self.partitions.iter().any(Names::needs_read) {
+            try_join_all(self.partitions.iter_mut().map(|names| names.fill(store))).await?;
+        }
+        Ok(())
+    }
+
+    /// The next entry.
+    pub async fn next(&mut self, store: &Store) -> Result<Option<DirectoryEntry>, StoreError> {
+        self.fill(store).await?;
+        let ready = self.partitions.iter_mut().map(|names| &mut names.ready).filter(|ready| !ready.is_empty());
+        let Some(first) = ready.min_by(|a, b| java_order(a[0].sort_key(), b[0].sort_key())) else { return Ok(None) };
+        first.pop_front().map(|item| DirectoryEntry::decode(&self.context, &item)).transpose()
+    }
+}
+
+impl Store {
+    /// All entries of a context whose names start so.
+    pub async fn directory(&self, context: &ContextName, prefix: &str) -> Result<Vec<DirectoryEntry>, StoreError> {
+        let mut directory = Directory::new(context, Listing { prefix, expected: usize::MAX, ..Listing::default() });
+        let mut entries = Vec::new();
+        while let Some(entry) = directory.next(self).await? {
+            entries.push(entry);
+        }
+        Ok(entries)
+    }
+
+    /// Whether a context has such an entry. It stops at the first.
+    pub async fn has_entry(
+        &self,
+        context: &ContextName,
+        wanted: impl Fn(&DirectoryEntry) -> bool,
+    ) -> Result<bool, StoreError> {
+        let mut directory = Directory::new(context, Listing::default());
+        while let Some(entry) = directory.next(self).await? {
+            if wanted(&entry) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}

@@ -1,0 +1,49 @@
+//! Sweeping the rows of a permanently deleted subject.
+
+use super::head::{PURGE_REVISION, PURGED};
+use crate::protocol::guards::PlanName;
+use crate::protocol::key::Key;
+use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
+use crate::references::plans::release;
+use crate::schemas::uses::{DeletedRow, UseLedger};
+use crate::table::attributes::number;
+use crate::table::{Change, Edit, Test};
+use crate::versions::row::CREATED_AT_REVISION;
+use registrar_model::{Sha256Hash, Subject};
+use std::collections::BTreeSet;
+
+/// The transaction that removes some rows with all items that belong to them. It removes at most `pins_per_commit`
+/// pins itself.
+pub fn sweep_rows(subject: &Subject, rows: &[DeletedRow], pins_per_commit: usize) -> Result<Plan, PlanError> {
+    let mut plan = Plan::new(PlanName::Sweep);
+    let mut uses = UseLedger::new(subject);
+    for swept in rows {
+        let row = &swept.row;
+        // Stops two sweepers from releasing one use twice.
+        let same =
+            Guard::new(GuardName::VersionRevision, Test::Is(CREATED_AT_REVISION, number(row.created_at_revision)));
+        plan.push(Key::Version(subject.clone(), row.version), Change::Delete, vec![same]);
+        plan.push(Key::Usage(subject.clone(), row.id, row.version), Change::Delete, Vec::new());
+        uses.release(swept)?;
+    }
+    let lookups: BTreeSet<Sha256Hash> = rows.iter().map(|swept| swept.row.equality).collect();
+    for equality in lookups {
+        plan.push(Key::Lookup(subject.clone(), equality), Change::Delete, Vec::new());
+        plan.push(Key::SearchHint(subject.clone(), equality), Change::Delete, Vec::new());
+    }
+    uses.write(&mut plan);
+    release(&mut plan, subject, rows.iter().map(|swept| &swept.row), pins_per_commit);
+    Ok(plan)
+}
+
+/// The transaction that ends a sweep.
+pub fn end_purge(subject: &Subject, purge_revision: u64) -> Plan {
+    let mut plan = Plan::new(PlanName::EndSweep);
+    let guard = Guard::new(GuardName::PurgeRevision, Test::Is(PURGE_REVISION, number(purge_revision)));
+    plan.push(
+        Key::Head(subject.clone()),
+        Change::Update(vec![Edit::Remove(PURGE_REVISION), Edit::Remove(PURGED)]),
+        vec![guard],
+    );
+    plan
+}

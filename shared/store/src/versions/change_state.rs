@@ -1,0 +1,51 @@
+//! Changing the state of a version (`docs/internals/storage.md`, "States and undelete").
+
+use super::delete::lookup_item;
+use super::lookup::Lookup;
+use super::row::{CREATED_AT_REVISION, REFS_REVISION, VersionRow};
+use super::state;
+use crate::protocol::guards::PlanName;
+use crate::protocol::key::Key;
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::subjects::head::{HAS_DISABLED, LATEST};
+use crate::subjects::seen::{Seen, set_version};
+use crate::table::attributes::number;
+use crate::table::{Change, Edit, Test, Value};
+use registrar_model::{DatedState, Version};
+
+/// A change of a state that has been decided.
+#[derive(Debug)]
+pub struct StateChange<'a> {
+    /// The subject as it was read.
+    pub seen: Seen<'a>,
+    /// The live row.
+    pub row: &'a VersionRow,
+    /// The lookup row of its content, as read.
+    pub lookup: Option<&'a Lookup>,
+    /// The new state.
+    pub state: DatedState,
+    /// The latest version afterwards.
+    pub latest: Option<Version>,
+}
+
+/// The transaction. The row gets a new `created_at_revision`, so a notice that rests on the old state fails.
+pub fn set_state(change: &StateChange<'_>) -> Plan {
+    let mut plan = Plan::new(PlanName::SetState);
+    let seen = change.seen;
+    let mut of_head = vec![set_version(LATEST, change.latest)];
+    of_head.extend(change.state.is_disabled().then_some(Edit::Set(HAS_DISABLED, Value::Flag(true))));
+    seen.write_head(&mut plan, of_head, Vec::new());
+    seen.list_as(&mut plan, seen.head.live, change.latest);
+    let mut row = change.row.clone();
+    (row.state, row.created_at_revision) = (change.state, seen.next_revision());
+    let mut edits = Vec::from(state::edits(row.state));
+    edits.push(Edit::Set(CREATED_AT_REVISION, number(row.created_at_revision)));
+    let no_new_pin = Guard::new(GuardName::VersionRefs, Test::Counts(REFS_REVISION, row.refs_revision));
+    let guards = Vec::from_iter(row.state.is_disabled().then_some(no_new_pin));
+    plan.push(Key::Version(seen.subject.clone(), row.version), Change::Update(edits), guards);
+    if let Some(lookup) = change.lookup.filter(|lookup| lookup.version == row.version) {
+        let item = lookup_item(&row, lookup.several);
+        plan.push(Key::Lookup(seen.subject.clone(), row.equality), Change::Put(item), Vec::new());
+    }
+    plan
+}

@@ -1,0 +1,139 @@
+//! Deleting one version.
+
+use super::lookup::SEVERAL;
+use super::row::{
+    CREATED_AT_REVISION, DELETED, DISCRIMINATOR, HASH, ID, NUMBER, REFS_REVISION, VersionRow, WRITTEN,
+    encode_discriminator,
+};
+use super::state;
+use crate::protocol::guards::PlanName;
+use crate::protocol::key::Key;
+use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
+use crate::references::plans::release;
+use crate::schemas::uses::{DeletedRow, UseLedger};
+use crate::subjects::head::{HAS_REFERENCES, HIGHEST, LATEST, LIVE, TOTAL};
+use crate::subjects::seen::{Seen, set_version};
+use crate::table::attributes::{binary, number, text};
+use crate::table::{Change, Edit, Test, Value};
+use registrar_model::{Sha256Hash, Subject, Version};
+
+/// The change of the lookup row of a content when one of its versions is deleted.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LookupAfter {
+    /// It means another version.
+    Keep,
+    /// The version it means is soft-deleted now.
+    Deleted,
+    /// It means this version now. Others may have the content as well.
+    Means(Box<VersionRow>),
+    /// No version has the content after the delete.
+    Gone,
+}
+
+/// A soft delete that has been decided.
+#[derive(Debug)]
+pub struct SoftDeleteVersion<'a> {
+    /// The subject as it was read.
+    pub seen: Seen<'a>,
+    /// The live row.
+    pub row: &'a VersionRow,
+    /// The latest version afterwards.
+    pub latest: Option<Version>,
+    /// The change of the content's lookup row.
+    pub lookup: LookupAfter,
+    /// Now, in milliseconds since the epoch.
+    pub written: u64,
+}
+
+/// The transaction of a soft delete.
+pub fn soft_delete_version(delete: &SoftDeleteVersion<'_>) -> Plan {
+    let mut plan = Plan::new(PlanName::DeleteVersion);
+    let seen = delete.seen;
+    let live = seen.head.live.saturating_sub(1);
+    seen.write_head(&mut plan, vec![Edit::Set(LIVE, number(live)), set_version(LATEST, delete.latest)], Vec::new());
+    seen.list_as(&mut plan, live, delete.latest);
+    let edits = vec![Edit::Set(DELETED, Value::Flag(true)), Edit::Set(WRITTEN, number(delete.written))];
+    let unreferenced = Guard::new(GuardName::VersionRefs, Test::Counts(REFS_REVISION, delete.row.refs_revision));
+    plan.push(Key::Version(seen.subject.clone(), delete.row.version), Change::Update(edits), vec![unreferenced]);
+    let usage = Key::Usage(seen.subject.clone(), delete.row.id, delete.row.version);
+    plan.push(usage, Change::Put(vec![(WRITTEN, number(delete.written))]), Vec::new());
+    delete.lookup.write(&mut plan, seen.subject, delete.row.equality);
+    plan
+}
+
+/// A permanent delete that has been decided.
+#[derive(Debug)]
+pub struct PurgeVersion<'a> {
+    /// The subject as it was read.
+    pub seen: Seen<'a>,
+    /// The soft-deleted row.
+    pub row: &'a DeletedRow,
+    /// The highest version afterwards.
+    pub highest: Option<Version>,
+    /// The change of the content's lookup row.
+    pub lookup: LookupAfter,
+    /// Whether the subject keeps its configuration and mode if this was its last version.
+    pub keep_settings: bool,
+    /// Most pins that the transaction removes itself.
+    pub pins_per_commit: usize,
+}
+
+/// The transaction of a permanent delete.
+pub fn purge_version(delete: &PurgeVersion<'_>) -> Result<Plan, PlanError> {
+    let mut plan = Plan::new(PlanName::PurgeVersion);
+    let seen = delete.seen;
+    let row = &delete.row.row;
+    let total = seen.head.total.saturating_sub(1);
+    let mut edits = vec![Edit::Set(TOTAL, number(total)), set_version(HIGHEST, delete.highest)];
+    if total == 0 {
+        edits.push(Edit::Remove(HAS_REFERENCES));
+        if delete.keep_settings {
+            seen.unlist_versions(&mut plan);
+        } else {
+            edits.extend(seen.drop_settings(&mut plan));
+            seen.unlist(&mut plan);
+        }
+    }
+    seen.write_head(&mut plan, edits, Vec::new());
+    let unreferenced = Guard::new(GuardName::VersionRefs, Test::Counts(REFS_REVISION, row.refs_revision));
+    plan.push(Key::Version(seen.subject.clone(), row.version), Change::Delete, vec![unreferenced]);
+    plan.push(Key::Usage(seen.subject.clone(), row.id, row.version), Change::Delete, Vec::new());
+    delete.lookup.write(&mut plan, seen.subject, row.equality);
+    let mut uses = UseLedger::new(seen.subject);
+    uses.release(delete.row)?;
+    uses.write(&mut plan);
+    release(&mut plan, seen.subject, [row], delete.pins_per_commit);
+    Ok(plan)
+}
+
+impl LookupAfter {
+    pub(crate) fn write(&self, plan: &mut Plan, subject: &Subject, equality: Sha256Hash) {
+        let change = match self {
+            Self::Keep => return,
+            Self::Gone => {
+                plan.push(Key::SearchHint(subject.clone(), equality), Change::Delete, Vec::new());
+                Change::Delete
+            }
+            Self::Deleted => Change::Update(vec![Edit::Set(DELETED, Value::Flag(true))]),
+            Self::Means(row) => Change::Put(lookup_item(row, true)),
+        };
+        plan.push(Key::Lookup(subject.clone(), equality), change, Vec::new());
+    }
+}
+
+/// The lookup row that means `row`.
+pub(crate) fn lookup_item(row: &VersionRow, several: bool) -> Vec<(&'static str, Value<'static>)> {
+    let mut item = vec![
+        (NUMBER, number(row.version.get())),
+        (ID, number(row.id.get())),
+        (HASH, binary(row.hash.0)),
+        (CREATED_AT_REVISION, number(row.created_at_revision)),
+    ];
+    item.extend(several.then_some((SEVERAL, Value::Flag(true))));
+    item.extend(state::attributes(row.state).into_iter().flatten());
+    item.extend(encode_discriminator(&row.discriminator).map(|discriminator| (DISCRIMINATOR, text(discriminator))));
+    if row.deleted {
+        item.push((DELETED, Value::Flag(true)));
+    }
+    item
+}

@@ -1,0 +1,153 @@
+//! The row of one version of a subject.
+
+use super::state;
+use crate::references::codec::decode_targets;
+use crate::references::intent::IntentId;
+use crate::subjects::head::Head;
+use crate::table::Item;
+use crate::table::attributes::{Attributes, schema_id, version};
+use crate::{Store, StoreError};
+use registrar_model::{DatedState, Guid, MetadataDiscriminator, SchemaContent, SchemaId, Sha256Hash, Subject, Version};
+
+pub(crate) const NUMBER: &str = "vn";
+pub(crate) const ID: &str = "id";
+pub(crate) const HASH: &str = "sh";
+pub(crate) const EQUALITY: &str = "eq";
+pub(crate) const DISCRIMINATOR: &str = "cv";
+pub(crate) const INLINED: &str = "eo";
+pub(crate) const GUID: &str = "gd";
+pub(crate) const DELETED: &str = "dl";
+pub(crate) const CREATED_AT_REVISION: &str = "bn";
+pub(crate) const CREATED_BY: &str = "cb";
+pub(crate) const IN_SHARE: &str = "sd";
+pub(crate) const REFS_REVISION: &str = "rx";
+pub(crate) const WRITTEN: &str = "ts";
+pub(crate) const TARGETS: &str = "rt";
+pub(crate) const BODY: &str = "bd";
+
+/// One version of one subject.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct VersionRow {
+    /// Its number.
+    pub version: Version,
+    /// The schema id.
+    pub id: SchemaId,
+    /// Hash of the exact content.
+    pub hash: Sha256Hash,
+    /// Hash of the content as lookups compare it.
+    pub equality: Sha256Hash,
+    /// Tells its metadata apart from others with the same `equality`.
+    pub discriminator: MetadataDiscriminator,
+    /// For a row with references: the `equality` that the content would have without them. A lookup without references
+    /// finds it, too.
+    pub inlined: Option<Sha256Hash>,
+    /// The name of the content everywhere.
+    pub guid: Guid,
+    /// Soft-deleted by itself. A row created at or before the head's `deleted_through` is deleted as well.
+    pub deleted: bool,
+    /// Whether it is enabled, deprecated or disabled. A soft delete does not change that.
+    pub state: DatedState,
+    /// The revision of the head that created this row. A change of the state and an undelete count as creating it again, so
+    /// that all who have read the row before notice them.
+    pub created_at_revision: u64,
+    /// The intent whose pins it holds, if it has references.
+    pub intent: Option<IntentId>,
+    /// Whether its use of the id is counted in a share.
+    pub in_share: bool,
+    /// Grows after each new pin on this version. With 0, nothing refers to it.
+    pub refs_revision: u64,
+    /// When it was written, in milliseconds since the epoch.
+    pub written: u64,
+    /// The principal that registered it, if that is known. It is no part of any hash.
+    pub created_by: Option<Box<str>>,
+    /// The targets of its references.
+    pub targets: Vec<Target>,
+    /// The content, once it has been read: from the row itself if it is small, else from the schema item.
+    pub content: Option<SchemaContent>,
+    /// The item, if it has the body of a small schema. That is expanded on demand, since a list of versions does not need it.
+    whole: Option<Item>,
+}
+
+/// A version that another refers to.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Target {
+    /// Its subject, resolved.
+    pub subject: Subject,
+    /// Its number.
+    pub version: Version,
+}
+
+impl VersionRow {
+    pub(crate) fn decode(stored: &Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(stored);
+        // In the order of the stored names.
+        Ok(Self {
+            whole: item.optional_binary(BODY)?.map(|_| stored.clone()),
+            created_at_revision: item.number(CREATED_AT_REVISION)?,
+            created_by: item.optional_text(CREATED_BY)?.map(Box::from),
+            discriminator: decode_discriminator(&item)?,
+            deleted: item.flag(DELETED)?,
+            inlined: item.optional_digest(INLINED)?.map(Sha256Hash),
+            equality: Sha256Hash(item.digest(EQUALITY)?),
+            guid: Guid(item.digest(GUID)?),
+            id: schema_id(&item, ID)?,
+            intent: IntentId::decode(&item)?,
+            targets: item.optional_binary(TARGETS)?.map(decode_targets).transpose()?.unwrap_or_default(),
+            refs_revision: item.count(REFS_REVISION)?,
+            state: state::decode(&item)?,
+            in_share: item.flag(IN_SHARE)?,
+            hash: Sha256Hash(item.digest(HASH)?),
+            written: item.number(WRITTEN)?,
+            version: version(&item, NUMBER)?,
+            content: None,
+        })
+    }
+
+    /// Expands the content in the row; false if the content is in the schema item.
+    pub(crate) fn expand(&mut self, store: &Store) -> Result<bool, StoreError> {
+        if self.content.is_none() {
+            self.content = self
+                .whole
+                .as_ref()
+                .map(|item| store.content(Attributes::of(item).binary(BODY)?, self.hash))
+                .transpose()?;
+        }
+        Ok(self.content.is_some())
+    }
+
+    /// Whether the row carries its content itself.
+    pub fn is_whole(&self) -> bool {
+        self.whole.is_some()
+    }
+
+    /// Whether the version is live at the moment of `head`.
+    pub fn is_live(&self, head: &Head) -> bool {
+        !self.deleted && self.created_at_revision > head.deleted_through
+    }
+
+    /// Whether the version is live and not disabled. The highest such version is the latest.
+    pub fn may_be_latest(&self, head: &Head) -> bool {
+        self.is_live(head) && !self.state.is_disabled()
+    }
+}
+
+/// Empty metadata; no number reads so.
+const EMPTY: &str = "{}";
+
+/// The discriminator of a row's metadata; absent for the usual one.
+pub(crate) fn decode_discriminator(item: &Attributes<'_>) -> Result<MetadataDiscriminator, StoreError> {
+    Ok(match item.optional_text(DISCRIMINATOR)? {
+        None => MetadataDiscriminator::Plain,
+        Some(EMPTY) => MetadataDiscriminator::Empty,
+        Some(number) => MetadataDiscriminator::Numbered(number.to_owned()),
+    })
+}
+
+/// The discriminator as an attribute; `None` for the usual one.
+pub(crate) fn encode_discriminator(discriminator: &MetadataDiscriminator) -> Option<String> {
+    match discriminator {
+        MetadataDiscriminator::Plain => None,
+        MetadataDiscriminator::Empty => Some(EMPTY.to_owned()),
+        MetadataDiscriminator::Numbered(number) => Some(number.clone()),
+    }
+}

@@ -1,0 +1,64 @@
+//! Making a soft-deleted version live again (`docs/internals/storage.md`, "States and undelete").
+
+use super::delete::lookup_item;
+use super::lookup::Lookup;
+use super::row::{CREATED_AT_REVISION, DELETED, VersionRow, WRITTEN};
+use crate::protocol::guards::PlanName;
+use crate::protocol::key::Key;
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::references::intent::{CLOSED, INTENT, Intent};
+use crate::references::plans::release;
+use crate::subjects::head::{LATEST, LIVE};
+use crate::subjects::seen::{Seen, set_version};
+use crate::table::attributes::number;
+use crate::table::{Change, Edit, Test};
+
+/// An undelete that has been decided.
+#[derive(Debug)]
+pub struct Undelete<'a> {
+    /// The subject as it was read.
+    pub seen: Seen<'a>,
+    /// The soft-deleted row.
+    pub row: &'a VersionRow,
+    /// The lookup row of its content, as read.
+    pub lookup: Option<&'a Lookup>,
+    /// The open intent with new pins, if the version has references.
+    pub intent: Option<&'a Intent>,
+    /// Now, in milliseconds since the epoch.
+    pub written: u64,
+    /// Most pins that the transaction removes itself.
+    pub pins_per_commit: usize,
+}
+
+/// The transaction. The row gets a new `created_at_revision`, so it is live also after a delete of its whole subject.
+pub fn undelete_version(undelete: &Undelete<'_>) -> Plan {
+    let mut plan = Plan::new(PlanName::Undelete);
+    let Undelete { seen, lookup, intent, written, .. } = *undelete;
+    let (subject, head) = (seen.subject, seen.head);
+    let mut row = undelete.row.clone();
+    (row.deleted, row.created_at_revision) = (false, seen.next_revision());
+
+    let latest = head.latest.max(row.may_be_latest(head).then_some(row.version));
+    seen.write_head(&mut plan, vec![Edit::Set(LIVE, number(head.live + 1)), set_version(LATEST, latest)], Vec::new());
+    seen.list_as(&mut plan, head.live + 1, latest);
+
+    let mut edits = vec![
+        Edit::Remove(DELETED),
+        Edit::Set(CREATED_AT_REVISION, number(row.created_at_revision)),
+        Edit::Set(WRITTEN, number(written)),
+    ];
+    edits.extend(intent.map(|intent| Edit::Set(INTENT, intent.id.value())));
+    plan.push(Key::Version(subject.clone(), row.version), Change::Update(edits), Vec::new());
+    let usage = Key::Usage(subject.clone(), row.id, row.version);
+    plan.push(usage, Change::Put(vec![(WRITTEN, number(written))]), Vec::new());
+    // The lookup row means the newest live version of a content.
+    if !lookup.is_some_and(|lookup| lookup.is_live(head) && lookup.version > row.version) {
+        let item = lookup_item(&row, lookup.is_some_and(|lookup| lookup.several));
+        plan.push(Key::Lookup(subject.clone(), row.equality), Change::Put(item), Vec::new());
+    }
+    if let Some(intent) = intent {
+        plan.push(intent.key(), Change::Delete, vec![Guard::new(GuardName::IntentOpen, Test::Unset(CLOSED))]);
+        release(&mut plan, subject, [undelete.row], undelete.pins_per_commit);
+    }
+    plan
+}
