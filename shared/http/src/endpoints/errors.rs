@@ -11,7 +11,7 @@ use crate::protocol::refusal::{Refusal, details};
 use crate::service::route::Route;
 use registrar_api::ErrorCode;
 use registrar_model::{ContextName, IdRange, Subject};
-use registrar_registry::{Denied, Forbidden, InvalidMode, InvalidSchema, Limit, RegistryError};
+use registrar_registry::{Denied, Forbidden, InvalidMode, Limit, RegistryError};
 use registrar_store::StoreError;
 
 /// The error answer for a failure. `route` is the route of the request, if it was found.

@@ -3,7 +3,7 @@
 use crate::HttpOptions;
 use crate::protocol::failure::Failure;
 use crate::protocol::in_flight::Hold;
-use bytes::{Buf, Bytes, BytesMut};
+use bytes::{Buf, BufMut, Bytes, BytesMut};
 use futures_util::future::{Either, select};
 use http::Request;
 use http::header::EXPECT;

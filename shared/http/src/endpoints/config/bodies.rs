@@ -5,7 +5,7 @@ use crate::protocol::failure::Failure;
 use crate::protocol::read::{Members, boolean, string};
 use registrar_api as api;
 use registrar_formats::json_text::Value;
-use registrar_model::{Config, ConfigUpdate, Level, Policy, Update};
+use registrar_model::{ConfigUpdate, Level, Policy, Update};
 use registrar_registry::RegistryError;
 
 /// Reads an update. An unknown level is refused; an unknown policy clears the policy, as Confluent's server does.

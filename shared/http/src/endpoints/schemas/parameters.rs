@@ -1,6 +1,6 @@
 //! The query parameters that only these routes have.
 
-use crate::endpoints::associations::bodies::{lifecycles, listed_lifecycles};
+use crate::endpoints::associations::bodies::listed_lifecycles;
 use crate::protocol::parameters::{Parameter, flag, text};
 use crate::protocol::shape::Shape;
 
