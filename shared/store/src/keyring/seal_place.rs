@@ -1,6 +1,6 @@
 //! Where a sealed value belongs: bound into its seal, so that it opens nowhere else.
 
-use crate::key::Scope;
+use crate::protocol::key::Scope;
 use registrar_model::{Sha256Hash, Subject};
 
 /// The item that a sealed value is a part of.

@@ -1,7 +1,7 @@
 //! What opens a seal, and what does not.
 
 use super::*;
-use crate::key::Scope;
+use crate::protocol::key::Scope;
 use registrar_model::{ContextName, Sha256Hash, Subject};
 
 fn key(name: &str, byte: u8) -> DataKey {

@@ -121,7 +121,7 @@ impl Store {
         Ok(Gauge::of(schema.content.schema_type))
     }
 
-    fn check_hash(&self, content: &SchemaContent, hash: Sha256Hash) -> Result<(), StoreError> {
+    pub(crate) fn check_hash(&self, content: &SchemaContent, hash: Sha256Hash) -> Result<(), StoreError> {
         if self.shared.exact_hash.is_some_and(|exact_hash| exact_hash(content) != hash) {
             return Err(StoreError::Broken(format!("the content does not have its hash {hash}")));
         }
