@@ -9,6 +9,7 @@ import subprocess
 import threading
 
 import pytest
+
 from serve.derived import wrong_counts, wrong_search
 from serve.http_client import Http
 from serve.paths import ROOT

@@ -9,6 +9,7 @@ from types import SimpleNamespace
 
 import boto3
 import pytest
+
 from front import events
 from serve import growing, web_ui
 from serve.http_client import Answer, Http, segment

@@ -10,9 +10,10 @@ import urllib.error
 import urllib.request
 
 import pytest
-from conformance.ministack.certificates import certificate
 from joserfc import jwt
 from joserfc.jwk import ECKey
+
+from conformance.ministack.certificates import certificate
 from loopback_proxy import Proxy
 
 LOGIN, ESCAPED_LOGIN = "ann:se/cr@et", "ann:se%2Fcr%40et"

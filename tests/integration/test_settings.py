@@ -3,6 +3,7 @@ import json
 import re
 
 import pytest
+
 from serve.http_client import Http
 from serve.paths import ROOT
 

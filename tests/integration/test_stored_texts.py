@@ -2,6 +2,7 @@
 import json
 
 import pytest
+
 from serve.http_client import Http
 from serve.paths import ROOT
 

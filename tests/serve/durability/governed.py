@@ -6,6 +6,7 @@ import base64
 from typing import NamedTuple
 
 from owned import Owned, Step
+
 from serve.http_client import segment
 
 KEK = "/dek-registry/v1/keks/kek"

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from urllib.parse import quote
 
 from attack import Attack
+
 from serve import growing, web_ui
 from serve.http_client import Http
 from serve.raw_http import Bad, request
