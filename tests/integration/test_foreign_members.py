@@ -8,7 +8,7 @@ import pytest
 
 METADATA = {"labels": {"team": "a"}, "properties": {"owner": "ann", "unset": None}}
 RULES = {"laterRules": [{"disabled": False, "kind": "CONDITION", "mode": "WRITE", "name": "r", "priority": 3}]}
-VERSION = {"vendor": [1], "subject": "a", "version": 1, "id": 7, "schema": '"int"', "metadata": METADATA, "ruleSet": RULES}
+VERSION = {"x": [1], "ts": "today", "subject": "a", "version": 1, "id": 7, "schema": '"int"', "metadata": METADATA, "ruleSet": RULES}
 ANSWERS = {"/subjects": ["a"], "/subjects/a/versions": [1], "/subjects/a/versions/1": VERSION, "/subjects/a": VERSION}
 
 

@@ -8,6 +8,9 @@ use serde_json::Value;
 use std::fmt::Display;
 use std::marker::PhantomData;
 
+/// The members that a client only passes on. Registries differ in their form, which must not fail a command.
+const PASSED_ON: [&str; 6] = ["metadata", "ruleSet", "ts", "createdBy", "schemaTags", "warnings"];
+
 /// A request whose successful answer is a `T`. It has no `Debug`, since a body may be sensitive.
 #[must_use]
 pub struct Call<T> {
@@ -62,7 +65,7 @@ impl<T> Clone for Call<T> {
 
 /// An answer with all that the registry has sent, also the members that registrar does not know.
 pub struct Whole<T> {
-    /// The answer without `metadata` and `ruleSet`. Registries differ in these, and a client only passes them on.
+    /// The answer without metadata, rules, time, author, tags and warnings, which only `json` has.
     pub typed: T,
     /// The answer as it has arrived.
     pub json: Value,
@@ -71,7 +74,7 @@ pub struct Whole<T> {
 impl<'de, T: DeserializeOwned> Deserialize<'de> for Whole<T> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
         let mut json = Value::deserialize(input)?;
-        let passed_on = ["metadata", "ruleSet"].map(|name| (name, json.get_mut(name).map(Value::take)));
+        let passed_on = PASSED_ON.map(|name| (name, json.get_mut(name).map(Value::take)));
         let typed = T::deserialize(&json).map_err(D::Error::custom)?;
         for (name, value) in passed_on {
             if let Some(value) = value {
@@ -96,7 +99,7 @@ mod tests {
 
     #[test]
     fn a_whole_answer_keeps_what_its_type_lacks() {
-        let text = r#"{"id":7,"metadata":{"properties":{"a":null}},"ruleSet":{"later":[1]},"vendor":true,"version":2}"#;
+        let text = r#"{"id":7,"metadata":{"properties":{"a":null}},"ruleSet":{"later":[1]},"ts":"today","vendor":true,"version":2}"#;
         let Whole::<Schema<'_>> { typed, json } = serde_json::from_str(text).unwrap();
         assert_eq!((typed.id, typed.version, &*typed.schema_type), (7, 2, "AVRO"));
         assert_eq!(json.to_string(), text);
