@@ -114,7 +114,7 @@ impl ContextPrefix {
             }
             ["dek-registry", _, "keks"] => query.change(&SUBJECT_PREFIX, |prefix| self.qualify(prefix)),
             ["config", "validation", _, ..] | ["dek-registry", _, "keks", _, "deks"] => {
-                query.set(&CONTEXT, self.0.clone())
+                query.set(&CONTEXT, self.0.clone());
             }
             ["x", "audit"] => query.change(&SUBJECT, |subject| self.qualify(subject)),
             // `associations:batchMutate` as well.

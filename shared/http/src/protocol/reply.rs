@@ -93,7 +93,7 @@ impl Reply {
         Self::of_body(parts, status, &body)
     }
 
-    /// An error outside the table of `error`.
+    /// An error whose code is its status, and no [`ErrorCode`](registrar_api::ErrorCode).
     pub(crate) fn plain_error(parts: &Parts, status: StatusCode, message: &str) -> Self {
         Self::of_body(parts, status, &ErrorBody { error_code: status.as_u16(), message: message.to_owned() })
     }

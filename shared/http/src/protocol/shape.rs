@@ -1,5 +1,5 @@
 //! The shapes of values, as data. `docs/reference/openapi.json` is made from them, and messages about a body of the wrong shape have their
-//! names. They convert and check no value: readers in `dto` do that for bodies, and handlers for parameters.
+//! names. They convert and check no value: the readers of each feature do that for bodies, and handlers for parameters.
 
 /// A JSON value, or the text of a parameter.
 pub(crate) enum Shape {

@@ -343,13 +343,13 @@ fn in_batch(refusal: Refusal, doing: &str) -> ErrorBody {
 /// Applies `context` to the subjects that name none. Its form `:.x:`, which the prefix of a path gives, holds for all of them.
 async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Result<(), Failure> {
     let name = call.query.text(&CONTEXT);
-    match ContextName::parse_lenient(&name).filter(|context| !context.is_default() && !name.starts_with(":.")) {
-        Some(context) => Ok(Box::pin(call.registry().prefer_context(requests, &context)).await?),
-        None => {
-            let infos = requests.iter_mut().flat_map(AssociationRequest::infos_mut);
-            call.qualify(infos.filter_map(|info| info.subject.as_mut()))
-        }
+    if let Some(context) =
+        ContextName::parse_lenient(&name).filter(|context| !context.is_default() && !name.starts_with(":."))
+    {
+        return Ok(Box::pin(call.registry().prefer_context(requests, &context)).await?);
     }
+    let infos = requests.iter_mut().flat_map(AssociationRequest::infos_mut);
+    call.qualify(infos.filter_map(|info| info.subject.as_mut()))
 }
 
 /// With associations switched off their paths are unknown.

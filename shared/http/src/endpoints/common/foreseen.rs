@@ -23,7 +23,7 @@ impl AnswerCheck for RoomCheck {
     fn check(&self, answer: ForeseenAnswer) -> Result<(), RegistryError> {
         let room = self.room;
         match answer {
-            ForeseenAnswer::Registered(registered) => room.take(&show_registered(&*registered)),
+            ForeseenAnswer::Registered(registered) => room.take(&show_registered(&registered)),
             ForeseenAnswer::Versions(all) => room.take(&all.into_iter().map(Version::get).collect::<Vec<_>>()),
             ForeseenAnswer::Associated(associated) => room.take(&show_associated(&associated)),
             ForeseenAnswer::Config(config) => match self.sent.clone() {
