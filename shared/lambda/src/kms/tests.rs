@@ -109,6 +109,15 @@ async fn whom_it_cannot_reach_is_said() {
     assert!(why.starts_with(&format!("no answer from {endpoint}: ")) && why.contains("refused"), "{why}");
 }
 
+#[tokio::test]
+async fn a_call_goes_through_the_proxy() {
+    let nobody = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let (proxy, asked) = double(vec![decrypted()]);
+    let proxies = registrar_net::Proxies::read(|name| (name == "HTTP_PROXY").then(|| proxy.clone()));
+    decrypt(&AwsClient { proxies, ..kms(&format!("http://{nobody}")) }, "QQ==").await.unwrap();
+    assert!(asked.join().unwrap()[0].starts_with(&format!("post http://{nobody}/ http/1.1\r\n")));
+}
+
 #[test]
 fn endpoints() {
     for (region, expected) in [

@@ -163,3 +163,15 @@ impl Mapping {
 fn alias_target(subject: &Subject, alias: &str) -> Subject {
     if alias.starts_with(":.") { Subject::parse(alias) } else { Subject::new(subject.context().clone(), alias) }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_text_behind_the_checksum_of_released_state_files_stays() {
+        let released =
+            "Mapping { skip: [], skip_file: None, keep_config: [], keep_mode: [], rename: [], map_context: [] }";
+        assert_eq!(format!("{:?}", Mapping::default()), released);
+    }
+}
