@@ -112,7 +112,7 @@ def through_lambda(serve, dynamodb, request):
     secrets = boto3.client("secretsmanager", "us-east-1", endpoint_url=dynamodb, aws_access_key_id="test", aws_secret_access_key="test")
     secret = secrets.create_secret(Name=table, SecretString="made-up-" * 8)["ARN"]
     settings = stand_in.OPEN | {"REGISTRAR_UI_KEY_ARN": secret, "REGISTRAR_SECRETS_ENDPOINT": dynamodb,
-                                "AWS_EC2_METADATA_DISABLED": "true"}
+                                "REGISTRAR_FRONTS": "rest-api,load-balancer", "AWS_EC2_METADATA_DISABLED": "true"}
 
     def open_all(event_of, most_bytes):
         def get(page):
