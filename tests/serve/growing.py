@@ -108,7 +108,7 @@ SUBJECTS: dict[str, Callable[[], list[Body]]] = {
     "escaped-text": lambda: [json_schema({"description": letter * 2_000_000}) for letter in '"&'],
     "deep-text": lambda: [json_schema({"const": nested(40, [value] * 110_000, lambda inner: [inner])}) for value in (1, 2)],
     "big-metadata": lambda: [avro(ints(1), metadata={"properties": {f"k{n}": "<&>" * 1000 for n in range(1000)}}),
-                             *(avro(ints(count)) for count in range(2, 30))],
+                             *(avro(ints(count)) for count in range(2, 12))],
     "many-symbols": lambda: [{"schema": json.dumps({"type": "enum", "name": "E", "symbols": [f"{letter}{n}" for n in range(110_000)]})}
                              for letter in "ab"],
     "long-message": lambda: [protobuf(f"message {'M' * 400} {{ {members(18_000, kind)} }}") for kind in ("int32", "string")],

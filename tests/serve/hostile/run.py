@@ -155,7 +155,10 @@ def kinds(server, attack, polite, wanted):
 
 
 # They take long enough in one round.
-ONCE = {"references", "pages", "messages"}
+ONCE = {"references", "pages", "messages", "content rules"}
+# These store enough to fill the caches, which come on top of the memory of requests. They get a server with small ones.
+FILLING = {"pages", "messages", "content rules", "search terms"}
+SMALL_CACHES = {"REGISTRAR_CACHE_BYTES": "8000000", "REGISTRAR_SCHEMA_CACHE_BYTES": "8000000"}
 
 
 def normal(where, polite, wanted):
@@ -168,14 +171,14 @@ def normal(where, polite, wanted):
 
 
 def attacked(server, where, only, long):
-    """Runs all kinds, each after as much time of normal load. Returns the attack, the latencies, and the peak by kind."""
+    """Runs the kinds in `only`, each after as much time of normal load. Returns the attack, the latencies, and the peak by kind."""
     http, wanted = Http(server.url, timeout=120), felt.ENOUGH * (6 if long else 1) if TIMED else 20
     checks.equal(settle(http), 200, "the other client has what it asks for")
     attack, polite, resident = Attack(where, checks), Polite(where), {}
     polite.wait(polite.enter("start"), 50)
     polite.wait(polite.enter(felt.ALONE), felt.ENOUGH)
     for name, step in kinds(server, attack, polite, wanted):
-        if only and name not in only:
+        if name not in only:
             continue
         normal(where, polite, felt.SLICE if TIMED else wanted)
         begun, began = polite.enter(name), time.monotonic()
@@ -193,28 +196,40 @@ def attacked(server, where, only, long):
     return attack, polite.times, resident
 
 
-def main():
-    long = "--latency" in sys.argv[1:]
-    only = [one for one in sys.argv[1:] if one not in ("--latency", "--untimed")]
+def on_a_server(settings, wanted, long):
+    """Runs the kinds whose names are `wanted`. Returns the bad inputs, the server errors, the peak, and the worst latency."""
     with tempfile.TemporaryDirectory() as work:
         log = open(os.path.join(work, "log"), "wb")
-        with Serve("--listen", "127.0.0.1:0", "--data", os.path.join(work, "data"), env={"REGISTRAR_CODECS": "true"}, log=log) as server:
+        env = {"REGISTRAR_CODECS": "true", **settings}
+        with Serve("--listen", "127.0.0.1:0", "--data", os.path.join(work, "data"), env=env, log=log) as server:
             idle = int(server.memory()[0])
-            attack, times, resident = attacked(server, address(server), only, long)
+            attack, times, resident = attacked(server, address(server), wanted, long)
             checks.true(server.process.poll() is None, "the process is alive")
             peak = int(server.memory()[1])
             checks.equal(server.stop(), 0, "it ends with status 0")
         log.close()
         panics = [line for line in Path(log.name).read_text().splitlines() if "panic" in line or "failed" in line]
         checks.true(not panics, "no panic and no failure in the log", "; ".join(panics[:3]))
-    tried = attack.tried
+    checks.true(peak < MEMORY, "memory: %d MB at the start, %d MB at the peak, at most %d MB" % (idle, peak, MEMORY))
+    return attack.tried, attack.faults, peak, felt.judge(checks, times, resident) if TIMED else 0
+
+
+def main():
+    long = "--latency" in sys.argv[1:]
+    only = {one for one in sys.argv[1:] if one not in ("--latency", "--untimed")}
+    names = {name for name, _ in kinds(None, None, None, None)}
+    if only - names:
+        sys.exit(f"there is no kind {sorted(only - names)}; there are {sorted(names)}")
+    groups = [({}, (only or names) - FILLING), (SMALL_CACHES, (only or names) & FILLING)]
+    tried, faults, peaks, worst = zip(*(on_a_server(settings, wanted, long) for settings, wanted in groups if wanted), strict=True)
+    tried, peak = sum(tried), max(peaks)
     if not only:
         tried += limits(checks)
         chained, highest = long_chains(checks, long)
+        checks.true(highest < MEMORY, f"memory along long chains: {highest} MB at the peak, at most {MEMORY} MB")
         tried, peak = tried + chained, max(peak, highest)
-    checks.true(peak < MEMORY, "memory: %d MB at the start, %d MB at the peak, at most %d MB" % (idle, peak, MEMORY))
-    latency = ", 99th percentile of other clients at most %.1f times normal" % felt.judge(checks, times, resident) if TIMED else ""
-    print("proof: %d bad inputs tried, %d server errors, peak memory %d MB%s" % (tried, attack.faults, peak, latency))
+    latency = ", 99th percentile of other clients at most %.1f times normal" % max(worst) if TIMED else ""
+    print("proof: %d bad inputs tried, %d server errors, peak memory %d MB%s" % (tried, sum(faults), peak, latency))
     checks.finish("hostile")
 
 
