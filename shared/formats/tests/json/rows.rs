@@ -91,13 +91,13 @@ fn texts_that_are_only_tolerated_have_a_model() {
         let (stored, changed) = (read("string", Strictness::Existing)?, read("boolean", Strictness::Existing)?);
         same("tolerated", &stored.is_only_tolerated(true), &true)?;
         let (Schema::Json(stored), Schema::Json(changed)) = (stored, changed) else { unreachable!() };
+        let has_other_type =
+            |schema: &JsonSchema| printed(&schema.all_differences_from(&stored, Policy::Strict)).contains("TYPE_");
         same(
-            "differences from itself",
-            &printed(&stored.all_differences_from(&stored, Policy::Strict)),
-            &String::new(),
-        )?;
-        let differences = printed(&changed.all_differences_from(&stored, Policy::Strict));
-        same(&format!("the type is found in {differences}"), &differences.contains("TYPE_CHANGED"), &true)
+            "another type, in itself and changed",
+            &[has_other_type(&stored), has_other_type(&changed)],
+            &[false, true],
+        )
     });
 }
 

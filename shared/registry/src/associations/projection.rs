@@ -197,6 +197,10 @@ impl<'a> Projection<'a> {
     fn update(&mut self, info: &Info, old: &Association) -> Result<(), RegistryError> {
         if info.subject.as_ref().is_some_and(|subject| *subject != old.subject) {
             check_own_subject(info, old)?;
+            if info.lifecycle.is_none() && info.schema.is_none() {
+                let detail = "at least lifecycle or schema must be provided for update";
+                return Err(RegistryError::association("lifecycle", detail));
+            }
             return Err(RegistryError::association("subject", "subject of association cannot be changed"));
         }
         if info.frozen.is_some_and(|frozen| frozen != old.lifecycle.is_frozen()) {

@@ -173,11 +173,7 @@ impl Registry {
         let warnings = Box::pin(self.check_content(&registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
         self.check_compatible(&registration, std::mem::take(&mut evidence.earlier_versions)).await?;
-        if let Err(error) = registration.check_version() {
-            // An id that another schema has is told first.
-            self.check_import(&registration, &evidence)?;
-            return Err(error.into());
-        }
+        registration.check_version()?;
         self.check_approval(&registration.state.subject)?;
         let answer = |id| {
             let answer = registration.answer(id, registration.version)?;
