@@ -6,7 +6,8 @@ import pytest
 from serve.http_client import Http
 from serve.paths import ROOT
 
-OWN_ID = {"$id": "http://x.test/main.json", "properties": {"a": {"$ref": "main.json#/definitions/X"}}, "definitions": {"X": {"type": "string"}}}
+OWN_ID = {"$id": "http://x.test/main.json", "properties": {"a": {"$ref": "main.json#/definitions/X"}},
+          "definitions": {"X": {"type": "string"}}}
 
 
 def texts():

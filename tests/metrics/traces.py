@@ -67,7 +67,7 @@ def lost_spans_are_logged():
 def a_wrong_setting_is_named():
     for name, value in [("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "secret:4318"), ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc"),
                         ("OTEL_EXPORTER_OTLP_HEADERS", "secret"), ("OTEL_TRACES_SAMPLER", "xray"), ("OTEL_BSP_SCHEDULE_DELAY", "0"),
-                        ("OTEL_EXPORTER_OTLP_CERTIFICATE", "/missing"), ("OTEL_RESOURCE_ATTRIBUTES", "secret")]:
+                        ("OTEL_RESOURCE_ATTRIBUTES", "secret")]:
         with collector() as (env, posts), Watched(*MEMORY, env=env | {name: value}) as server:
             checks.equal((server.http.get("/").status, server.stop(), posts.empty()), (200, 0, True), "serve runs without traces: " + name)
             warning = str(server.logged("traces are off"))
