@@ -43,7 +43,7 @@ allowed_origins = ["https://ui.example.com"]
 response_headers = ["set X-Frame-Options: DENY", "add Cache-Control: no-cache, no-store"]
 
 [grants]
-"group:payments" = ["viewer"]
+"group:jwt:corp:orders" = ["developer=orders-*"]
 ```
 
 | a setting that takes | is written as |
@@ -81,7 +81,7 @@ fn setting_row(setting: &dyn Declared) -> [String; 4] {
     let about = setting.about();
     let names = [Some(about.name.to_owned()), about.flag_name().map(|flag| format!("--{flag}"))];
     let readers = match about.readers {
-        Readers::Serve => Some("Only `serve` reads it.".to_owned()),
+        Readers::Serve => Some("The Lambda functions do not use it.".to_owned()),
         _ => None,
     };
     let confluent = about.confluent.map(|name| format!("Confluent calls it `{name}`."));

@@ -60,6 +60,12 @@ fn an_error_names_file_line_and_key() {
 }
 
 #[test]
+fn an_invisible_character_is_named() {
+    let error = parse("gzip =\u{a0}true".as_bytes()).unwrap_err();
+    assert!(error.ends_with("the line has the invisible character U+00A0"), "{error}");
+}
+
+#[test]
 fn a_key_that_serve_does_not_read_gets_a_warning() {
     let text = "gzpi = 'hunter2'\nmode.mutability = false\nfronts = 'a'\n[tls]\ncert = 'c'\n[server]\nlisten = 'a:1'";
     let expected = [
