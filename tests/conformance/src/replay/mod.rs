@@ -135,7 +135,8 @@ fn answer(call: &Call, session: &mut dyn Session) -> Result<Option<Difference>> 
         reply.text()
     );
     let is_refused = call.status >= 400 && reply.status >= 400;
-    Ok(Some(Difference { text, is_state_equal: call.method == "GET" || is_refused }))
+    let only_reads = call.method == "GET" || call.path.contains("dryRun=true");
+    Ok(Some(Difference { text, is_state_equal: only_reads || is_refused }))
 }
 
 impl Agreement {
