@@ -69,7 +69,7 @@ def messages(http: Http, attack: Attack) -> None:
     for name, make in growing.SUBJECTS.items():
         schema_id = registered(http, attack, name, make())
         bads.append(Bad("encoding with " + name, request("POST", "/x/encode", {"id": schema_id, "value": {"p0": "Abc"}}), {200, 400}))
-    wide = {"k" * 900: {f"f{n}": {} for n in range(9000)}}
+    wide: growing.Body = {"k" * 900: {f"f{n}": {} for n in range(9000)}}
     for samples in ([wide], [{f"f{n}": n} for n in range(50_000)], [growing.nested(100, 1, lambda inner: [inner])]):
         bads += [Bad("samples", request("POST", "/x/infer", {"schemaType": kind, "samples": samples}), "ok") for kind in ("AVRO", "JSON")]
     bads.append(Bad("a long table", request("POST", "/x/infer", {"table": "a,int\n" * 1_000_000}), 400, "bytes"))
