@@ -101,3 +101,7 @@ def test_a_command_warns_and_goes_on(serve, registrar):
     done = registrar("health", "--url", serve().url, env={"REGISTRAR_API_KYE": SECRET})
     assert (done.returncode, done.stdout) == (0, "healthy\n")
     assert done.stderr == "registrar: warning: REGISTRAR_API_KYE is no setting and is ignored; the nearest one is REGISTRAR_API_KEY\n"
+
+
+def test_an_empty_flag_does_not_open_the_registry(serve):
+    assert Http(serve("--access", "", env={"REGISTRAR_ACCESS": "keys"}).url).get("/subjects").status == 401
