@@ -268,7 +268,8 @@ async fn told_of_associations(registry: &Registry, operation: &Operation) -> Res
         resource_type: None,
         ops: vec![AssociationOp::Create(info)],
     };
-    registry.change_associations(&request, false).await?;
+    // Following an alias is a step of its own before the change, as for a path. The races explore the change.
+    registry.without_aliases().change_associations(&request, false).await?;
     Ok("associated".to_owned())
 }
 
