@@ -2,6 +2,7 @@
 
 use crate::place::DataPlace;
 use registrar_formats::search::hint_of;
+use registrar_registry::{Registry, RegistryError, Settings};
 use registrar_store::{INTENT_LIFETIME, LAYOUT, Layout, Store, StoreError};
 
 /// After a stop, at most this many items are looked at again.
@@ -9,7 +10,7 @@ const PART: usize = 1_000;
 /// Items between two lines of the log.
 const LOGGED: usize = 50_000;
 
-/// Upgrades the data, clears what dead registrations have left, and rebuilds search hints and counts. `report` gets a line after
+/// Upgrades the data, clears what dead processes have left, and rebuilds search hints and counts. `report` gets a line after
 /// each of the two parts. An error is one line.
 pub async fn upgrade(place: &DataPlace, report: impl Fn(&str)) -> Result<(), String> {
     if matches!(place, DataPlace::Folder(folder) if !folder.is_dir()) {
@@ -27,12 +28,19 @@ pub async fn upgrade(place: &DataPlace, report: impl Fn(&str)) -> Result<(), Str
         Err(StoreError::Exhausted(_)) if !needs_recount(&store).await.map_err(failed)? => "the counts needed no repair",
         Err(error) => return Err(failed(error)),
     };
+    finish_sweeps(&store).await.map_err(|error| format!("{place}: {error}"))?;
     report(&format!("{hints} search hints written or removed; {counts}"));
     Ok(())
 }
 
-/// Rebuilds what a folder lacks after an upgrade, or after another program has written to it. Otherwise it reads a few items.
-pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), StoreError> {
+/// Rebuilds what a folder lacks after an upgrade, or after another program has written to it, and ends the permanent deletes that a
+/// crash has cut off. Otherwise it reads a few items.
+pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), String> {
+    rebuild_folder(store, searches).await.map_err(|error| error.to_string())?;
+    finish_sweeps(store).await
+}
+
+async fn rebuild_folder(store: &Store, searches: bool) -> Result<(), StoreError> {
     if needs_recount(store).await? {
         tracing::info!("counting subjects, versions and schemas");
         recount_folder(store).await?;
@@ -42,6 +50,14 @@ pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), Sto
         store.complete_hints(hint_of).await?;
     }
     Ok(())
+}
+
+async fn finish_sweeps(store: &Store) -> Result<(), String> {
+    let finished = Registry::new(store.clone(), Settings::default()).finish_sweeps().await;
+    finished.map_err(|error| match error {
+        RegistryError::Store(error) => format!("a permanent delete was not finished: {error}"),
+        error => format!("a permanent delete was not finished: {error:?}"),
+    })
 }
 
 /// Counts again. A census that needs a recount is the only sign of another writer, which may have left out hints, too.

@@ -24,6 +24,8 @@ async fn a_sound_table_has_no_violation_and_only_a_recount_writes(table: TestTab
     assert_eq!((found.violations, found.unfinished.len(), found.stored.needs_recount), (Vec::new(), 1, true));
     assert_eq!(at.audit.items().await, before);
     at.store.recount().await.unwrap();
+    assert_eq!(ask(&at, "GET /stats", &json!(null)).await.body()["needsRecount"], true, "the sweep has ids left");
+    at.registry.finish_sweeps().await.unwrap();
     let stats = ask(&at, "GET /stats", &json!(null)).await.into_body();
     let versions = ask(&at, "GET /schemas?subjectPrefix=:*:", &json!(null)).await.into_body();
     assert_eq!(json!([stats["versions"], stats["needsRecount"]]), json!([versions.as_array().unwrap().len(), false]));

@@ -40,6 +40,16 @@ impl Registry {
         })
     }
 
+    /// Ends the permanent deletes that dead processes have begun. It scans the table only if the census knows of one.
+    pub async fn finish_sweeps(&self) -> Result<(), RegistryError> {
+        if self.store.for_step().census().await?.has_unswept() {
+            for subject in self.store.unswept_subjects().await? {
+                self.clone().with_store(|store| store.for_step()).sweep(&subject).await?;
+            }
+        }
+        Ok(())
+    }
+
     /// Removes the rows of a subject that was deleted permanently, then the purge revision in its head.
     pub(crate) async fn sweep(&self, subject: &Subject) -> Result<(), RegistryError> {
         self.retry("sweep a deleted subject", || self.try_sweep(subject)).await

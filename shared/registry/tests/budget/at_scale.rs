@@ -103,8 +103,8 @@ async fn referrers(bench: &mut Bench) {
     bench.row("register with 40 references", budget(12, 87.0, 145.0), post(201, 40)).await;
     bench.row("register with 1,000 references", budget(127, 2_008.0, 3_057.0), post(202, 1_000)).await;
     for (name, budget, holder) in [
-        ("delete a subject with 40 references permanently", budget(8, 7.0, 110.0), subject("h201")),
-        ("delete a subject with 1,000 references permanently", budget(34, 9.0, 2_124.0), subject("h202")),
+        ("delete a subject with 40 references permanently", budget(8, 7.0, 112.0), subject("h201")),
+        ("delete a subject with 1,000 references permanently", budget(34, 9.0, 2_126.0), subject("h202")),
     ] {
         registry.delete_subject(&holder, false).await.unwrap();
         bench.row(name, budget, registry.delete_subject(&holder, true)).await.unwrap();

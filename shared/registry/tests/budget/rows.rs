@@ -382,7 +382,7 @@ async fn associations(table: TestTable) -> Vec<Row> {
     bench.row(label, budget(14, 24.0, 44.0), associate(&registry, &strong)).await.unwrap();
     assert_eq!(registry.versions(&subject(&own_subject("u")), VersionFilter::default()).await.unwrap(), [1]);
     let gone = registry.delete_associations("u", &[], None, true, false);
-    bench.row("delete an association and its subject", budget(8, 8.0, 42.0), gone).await.unwrap();
+    bench.row("delete an association and its subject", budget(8, 8.0, 44.0), gone).await.unwrap();
     bench.rows
 }
 

@@ -9,6 +9,7 @@ use registrar_store::{Gauge, Key};
 
 over_every_table!(
     a_death_leaves_the_numbers_exact,
+    a_permanent_delete_that_is_cut_off_is_known_and_finished,
     a_save_of_an_earlier_release_asks_for_a_recount,
     a_recount_starts_again_after_a_commit_during_its_scan,
     writers_of_many_subjects_share_no_item
@@ -17,7 +18,7 @@ over_every_table!(
 /// Subjects, Avro schemas, and whether a recount is needed.
 async fn numbers(at: &InMemory) -> (u64, u64, bool) {
     let census = at.audit.store().census().await.unwrap();
-    (census.get(Gauge::Subjects), census.get(Gauge::AvroSchemas), census.needs_recount)
+    (census.get(Gauge::Subjects), census.get(Gauge::AvroSchemas), census.is_doubtful())
 }
 
 async fn save_as_an_earlier_release(at: &InMemory) {
@@ -34,6 +35,22 @@ async fn a_death_leaves_the_numbers_exact(table: TestTable) {
         assert!(stop.kills(register(&at.registry, "s", record(0))).await.is_none());
         at.faults.reset();
         assert_eq!(numbers(&at).await, expected);
+    }
+}
+
+async fn a_permanent_delete_that_is_cut_off_is_known_and_finished(table: TestTable) {
+    // Its commits are the delete, the sweep of the rows, and the end of the sweep.
+    for (commits, ids_left) in [(1, 1), (2, 0)] {
+        let (at, name) = (table.registry(instant_runtime(1)).await, subject("s"));
+        register(&at.registry, "s", record(0)).await.unwrap();
+        at.registry.delete_subject(&name, false).await.unwrap();
+        let stop = at.faults.stop_at_nth(Operation::Commit, commits, Point::After);
+        assert!(stop.kills(at.registry.delete_subject(&name, true)).await.is_none());
+        at.faults.reset();
+        assert_eq!(numbers(&at).await, (0, ids_left, true));
+        at.registry.finish_sweeps().await.unwrap();
+        assert_eq!(numbers(&at).await, (0, 0, false));
+        assert_eq!(at.audit.violations(&[name]).await, [""; 0]);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Numbers of subjects, versions and schemas, or changes of them.
 
 use crate::Head;
-use crate::subjects::head::{LIVE, TOTAL};
+use crate::subjects::head::{LIVE, PURGE_REVISION, TOTAL};
 use crate::table::{Edit, Value};
 use registrar_model::SchemaType;
 use std::ops::{AddAssign, Index, IndexMut, SubAssign};
@@ -27,6 +27,8 @@ pub enum Gauge {
     ProtobufSchemas,
     /// Below 0 after the removal of an id whose fingerprint has no type. One of the three others is then too high.
     UntypedSchemas,
+    /// Permanent deletes of subjects whose sweep has not ended. Their ids are still counted.
+    UnsweptSubjects,
 }
 
 impl Gauge {
@@ -61,6 +63,7 @@ impl Counts {
                 _ => None,
             })
         };
+        self[Gauge::UnsweptSubjects] += i64::from(head.purge_revision.is_none() && set(PURGE_REVISION).is_some());
         self.add_subject(-1, head.live, head.total);
         self.add_subject(1, set(LIVE).unwrap_or(head.live), set(TOTAL).unwrap_or(head.total));
     }

@@ -46,6 +46,16 @@ impl Census {
         self.counts[gauge].try_into().unwrap_or(0)
     }
 
+    /// Whether a permanent delete has ids left to remove. Its process may have died.
+    pub fn has_unswept(&self) -> bool {
+        self.counts[Gauge::UnsweptSubjects] > 0
+    }
+
+    /// Whether the numbers may differ from what the lists show.
+    pub fn is_doubtful(&self) -> bool {
+        self.needs_recount || self.has_unswept()
+    }
+
     /// Records the numbers as metrics.
     pub fn record(&self) {
         let schemas = SchemaType::ALL.iter().map(|&of| (Metric::Schemas, of.name(), Gauge::of(of)));
@@ -58,7 +68,7 @@ impl Census {
             metric.record_whole(&[Label::Name(label)], self.get(gauge));
         }
         Metric::CensusAsOf.record_whole(&[], self.as_of.unwrap_or(0) / 1_000);
-        Metric::CensusNeedsRecount.record_whole(&[], self.needs_recount.into());
+        Metric::CensusNeedsRecount.record_whole(&[], self.is_doubtful().into());
     }
 
     /// Adds up all items of the census.

@@ -4,7 +4,7 @@ use super::{Counts, Gauge};
 use crate::StoreError;
 use crate::protocol::key::unescape;
 use crate::schemas::fingerprint::Fingerprint;
-use crate::subjects::head::{LIVE, TOTAL};
+use crate::subjects::head::{LIVE, PURGE_REVISION, TOTAL};
 use crate::subjects::key::HEAD;
 use crate::table::attributes::Attributes;
 use crate::table::{Address, Item};
@@ -33,6 +33,7 @@ impl Tally {
             [_, "S", _] if item.sort_key() == HEAD => {
                 let head = Attributes::of(item);
                 self.counts.add_subject(1, head.count(LIVE)?, head.count(TOTAL)?);
+                self.counts[Gauge::UnsweptSubjects] += i64::from(head.get(PURGE_REVISION).is_some());
             }
             [context, "F", _] => {
                 let Fingerprint { id, schema_type, .. } = Fingerprint::decode(item)?;

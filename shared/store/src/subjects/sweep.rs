@@ -1,6 +1,7 @@
 //! Sweeping the rows of a permanently deleted subject.
 
 use super::head::{PURGE_REVISION, PURGED};
+use super::key::HEAD;
 use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
@@ -8,7 +9,9 @@ use crate::references::plans::release;
 use crate::schemas::uses::{DeletedRow, UseLedger};
 use crate::table::attributes::number;
 use crate::table::{Change, Edit, Test};
+use crate::verify::subject_of;
 use crate::versions::row::CREATED_AT_REVISION;
+use crate::{Gauge, Store, StoreError};
 use registrar_model::{Sha256Hash, Subject};
 use std::collections::BTreeSet;
 
@@ -39,6 +42,7 @@ pub fn sweep_rows(subject: &Subject, rows: &[DeletedRow], pins_per_commit: usize
 /// The transaction that ends a sweep.
 pub fn end_purge(subject: &Subject, purge_revision: u64) -> Plan {
     let mut plan = Plan::new(PlanName::EndSweep);
+    plan.counts[Gauge::UnsweptSubjects] -= 1;
     let guard = Guard::new(GuardName::PurgeRevision, Test::Is(PURGE_REVISION, number(purge_revision)));
     plan.push(
         Key::Head(subject.clone()),
@@ -46,4 +50,19 @@ pub fn end_purge(subject: &Subject, purge_revision: u64) -> Plan {
         vec![guard],
     );
     plan
+}
+
+impl Store {
+    /// Scans the table for the subjects whose sweep has not ended.
+    pub async fn unswept_subjects(&self) -> Result<Vec<Subject>, StoreError> {
+        let mut subjects = Vec::new();
+        self.scan_each(|address, item| {
+            if address.sk == HEAD && item.get(PURGE_REVISION).is_some() {
+                subjects.extend(subject_of(&(address.pk, address.sk)));
+            }
+            Ok(())
+        })
+        .await?;
+        Ok(subjects)
+    }
 }

@@ -110,6 +110,7 @@ impl Store {
         }
         let (head, mut counts) = (self.head(subject).await?, Counts::default());
         counts.add_subject(1, head.live, head.total);
+        counts[Gauge::UnsweptSubjects] = head.purge_revision.is_some().into();
         Ok(counts)
     }
 

@@ -39,8 +39,8 @@ fn is_on(row: &Row, method: &str, pattern: &str) -> bool {
         && wanted.iter().zip(given).all(|(wanted, given)| wanted.starts_with('{') || *wanted == given)
 }
 
-/// Waits for a thread, and makes no call of the table.
-const NO_OPERATION: &str = "admit";
+/// The first waits for a thread, and makes no call of the table. No request reaches the second; its sweeps have their rows.
+const NO_OPERATIONS: [&str; 2] = ["admit", "finish_sweeps"];
 
 /// The public async functions of `Registry`, found in its source. The routes come from their table, but Rust has no
 /// list of the methods of a type, and some operations (sweeps, hints) have no route of their own. The lint
@@ -53,7 +53,7 @@ fn operations() -> Result<BTreeSet<String>, String> {
         let functions = text.lines().filter_map(|line| line.strip_prefix("    pub async fn "));
         names.extend(functions.filter_map(|rest| rest.split('(').next()).map(str::to_owned));
     }
-    names.remove(NO_OPERATION);
+    names.retain(|name| !NO_OPERATIONS.contains(&name.as_str()));
     if names.is_empty() { Err("no operation found in the registry's source".to_owned()) } else { Ok(names) }
 }
 

@@ -36,7 +36,7 @@ fn show_stats(census: Census) -> api::Stats {
         versions: census.get(Gauge::Versions),
         deleted_versions: census.get(Gauge::DeletedVersions),
         schemas: SchemaType::ALL.iter().map(|&of| (of.name().to_owned(), census.get(Gauge::of(of)))).collect(),
-        needs_recount: census.needs_recount,
+        needs_recount: census.is_doubtful(),
         as_of: census.as_of,
     }
 }
