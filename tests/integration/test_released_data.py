@@ -72,7 +72,7 @@ def test_folder(release, open_data, registrar, tmp_path):
     server = open_data("--data", folder / "folder")
     assert_goes_on(assert_answers_as_recorded(server.url, record))
     assert server.stop() == 0
-    verified = registrar("verify", "--data", folder / "folder", env={"REGISTRAR_KEY_FILE": str(tmp_path / "keys")})
+    verified = registrar("verify", "--data", folder / "folder", "--key-file", tmp_path / "keys")
     assert verified.returncode == 0, verified
 
 
