@@ -37,10 +37,6 @@ fn registry(values: &Values) -> Result<Settings, SettingError> {
     if let Some(provider) = values.parse(&declared::REGISTRAR_LOCAL_KMS_SECRET, provider)? {
         settings.key_providers.push(Arc::new(provider));
     }
-    if settings.max_references > settings.max_reference_closure {
-        let within = format!("within {}", declared::REGISTRAR_MAX_REFERENCE_CLOSURE.name());
-        values.refuse_if_set(&declared::REGISTRAR_MAX_REFERENCES, within)?;
-    }
     Ok(settings)
 }
 

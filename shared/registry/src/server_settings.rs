@@ -94,7 +94,7 @@ impl Settings {
             key_providers: Vec::new(),
             protobuf_rules: if has_older_rules { ProtobufRules::UpTo8_3_1 } else { ProtobufRules::Newest },
             id_range: values.get(&declared::REGISTRAR_ID_RANGE),
-            max_references: values.get(&declared::REGISTRAR_MAX_REFERENCES),
+            max_references: values.get(&declared::REGISTRAR_MAX_REFERENCES).min(MAX_REFERENCES),
             pins_per_commit: values.get(&declared::REGISTRAR_PINS_PER_COMMIT),
             max_reference_closure: values.get(&declared::REGISTRAR_MAX_REFERENCE_CLOSURE),
             max_schema_bytes: values.get(&declared::REGISTRAR_MAX_SCHEMA_BYTES),

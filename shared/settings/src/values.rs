@@ -160,10 +160,4 @@ impl Values {
     pub fn label(&self, setting: &dyn Declared) -> Option<String> {
         self.origin(setting).map(|origin| origin.label(setting.about()))
     }
-
-    /// Refuses a setting that is set and does not fit the others. `values` says what would fit.
-    pub fn refuse_if_set(&self, setting: &dyn Declared, values: String) -> Result<(), SettingError> {
-        let refuse = |given: &Given| Err(SettingError { values, ..SettingError::new(setting, given, None) });
-        self.0.get(setting.about().name).map_or(Ok(()), refuse)
-    }
 }

@@ -87,7 +87,6 @@ fn bad_values_are_named() {
         ("REGISTRAR_MAX_BODY_BYTES", "0"),
         ("REGISTRAR_ID_RANGE", "9-5"),
         ("REGISTRAR_MAX_REFERENCES", "-1"),
-        ("REGISTRAR_MAX_REFERENCES", "1001"),
         ("REGISTRAR_PINS_PER_COMMIT", "0"),
         ("REGISTRAR_PINS_PER_COMMIT", "41"),
         ("REGISTRAR_MAX_NESTING", "0"),
@@ -116,12 +115,12 @@ fn the_bad_item_of_a_list_is_named() {
 }
 
 #[test]
-fn more_references_than_a_schema_may_reach_are_refused() {
-    for (references, starts) in [("", true), ("5", true), ("6", false)] {
+fn a_limit_of_references_that_cannot_be_reached_does_not_stop_the_start() {
+    for (references, limit) in [("6", 6), ("1000", 1_000), ("5000", 1_000)] {
         let lookup = |name: &str| match name {
             "REGISTRAR_MAX_REFERENCES" => Some(references.to_owned()),
             name => (name == "REGISTRAR_MAX_REFERENCE_CLOSURE").then(|| "5".to_owned()),
         };
-        assert_eq!(ServerSettings::from_environment(lookup).is_ok(), starts, "{references}");
+        assert_eq!(ServerSettings::from_environment(lookup).unwrap().registry.max_references, limit);
     }
 }

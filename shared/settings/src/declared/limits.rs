@@ -13,8 +13,8 @@ settings! {
     /// A schema text may have this many bytes.
     REGISTRAR_MAX_SCHEMA_BYTES: Number<usize> = Number { default: 4_500_000, least: 1, most: None };
 
-    /// A schema may have this many references.
-    REGISTRAR_MAX_REFERENCES: Number<usize> = Number { default: MAX_REFERENCES, least: 1, most: Some(MAX_REFERENCES) };
+    /// A schema may have this many references. A value above 1000 counts as 1000.
+    REGISTRAR_MAX_REFERENCES: Number<usize> = Number { default: MAX_REFERENCES, least: 1, most: None };
 
     /// A schema may reach this many schemas through references, directly or not.
     REGISTRAR_MAX_REFERENCE_CLOSURE: Number<usize> = Number { default: 1_000, least: 1, most: None };
