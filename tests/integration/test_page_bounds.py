@@ -180,3 +180,14 @@ def test_metadata_that_each_version_takes_over_counts_in_a_list(serve):
     assert "REGISTRAR_MAX_ANSWER_BYTES" in registry.http.get("/schemas").json["message"]
     page = registry.http.get("/ui/versions")
     assert (page.status, b"Next page" in page.body) == (200, True)
+
+
+def test_the_metadata_of_referenced_versions_is_not_held(serve):
+    """Together these versions have more metadata than the server may have memory."""
+    registry, count = Registry(serve()), 100
+    bodies = [{"schema": json.dumps({"type": "fixed", "name": f"F{n}", "size": 1})} for n in range(count)]
+    registry.register("parts", bodies[0] | {"metadata": {"properties": {"k": "a" * 3_000_000}}}, *bodies[1:])
+    references = [{"name": f"F{n}", "subject": "parts", "version": n + 1} for n in range(count)]
+    registry.register("whole", {"schema": json.dumps(["F0", f"F{count - 1}"]), "references": references})
+    assert registry.server.memory()[1] <= web_ui.MAX_MEGABYTES
+    assert len(registry.http.get(f"/subjects/parts/versions/{count}").json["metadata"]["properties"]["k"]) == 3_000_000

@@ -57,7 +57,7 @@ impl Registry {
         let limit = self.settings.max_answer_bytes;
         let mut left = limit;
         let rows = items.iter_mut().map(|listed| (listed.subject.context().clone(), &mut listed.row));
-        if !self.fill_within(rows, &mut left, super::contents::weight).await? {
+        if !self.fill_within(rows, &mut left).await? {
             return Err(Limit::AnswerBytes(limit).into());
         }
         let mut schemas = Vec::new();

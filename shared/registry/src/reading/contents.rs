@@ -32,19 +32,37 @@ impl Registry {
         Ok(())
     }
 
-    /// The same, a few rows at a time. It stops with `false` when the `size` of their contents is more than `left` bytes.
+    /// The same, a few rows at a time. It stops with `false` when the [`weight`] of their contents is more than `left` bytes.
     pub(crate) async fn fill_within<'a>(
         &self,
         rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
         left: &mut usize,
-        size: fn(&SchemaContent) -> usize,
     ) -> Result<bool, RegistryError> {
         let mut rows: Vec<_> = rows.into_iter().collect();
         for group in rows.chunks_mut(AT_A_TIME) {
             self.fill_contents(group.iter_mut().map(|(context, row)| (context.clone(), &mut **row))).await?;
-            let bytes = group.iter().filter_map(|(_, row)| row.content.as_ref().map(size)).sum();
+            let bytes = group.iter().filter_map(|(_, row)| row.content.as_ref().map(weight)).sum();
             let Some(rest) = left.checked_sub(bytes) else { return Ok(false) };
             *left = rest;
+        }
+        Ok(true)
+    }
+
+    /// As [`Registry::fill_within`], by the length of the texts. Metadata and rules are dropped as they are read, since they may be
+    /// large and do not count.
+    pub(crate) async fn fill_texts_within<'a>(
+        &self,
+        rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
+        left: &mut usize,
+    ) -> Result<bool, RegistryError> {
+        let mut rows: Vec<_> = rows.into_iter().collect();
+        for group in rows.chunks_mut(AT_A_TIME) {
+            self.fill_contents(group.iter_mut().map(|(context, row)| (context.clone(), &mut **row))).await?;
+            for content in group.iter_mut().filter_map(|(_, row)| row.content.as_mut()) {
+                (content.metadata, content.rule_set) = (None, None);
+                let Some(rest) = left.checked_sub(content.text.len()) else { return Ok(false) };
+                *left = rest;
+            }
         }
         Ok(true)
     }
@@ -89,7 +107,7 @@ impl Registry {
 
 /// Returns the bytes of the text, or about those of metadata, rules and references if they are more. A new version takes over
 /// metadata and rules, so a short request can store a large content.
-pub(super) fn weight(content: &SchemaContent) -> usize {
+fn weight(content: &SchemaContent) -> usize {
     let mut attached = ByteCount(0);
     (&content.metadata, &content.rule_set, &content.references).hash(&mut attached);
     content.text.len().max(attached.0)

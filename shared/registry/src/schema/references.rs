@@ -313,7 +313,7 @@ impl Registry {
                 ));
             }
             let empty = rows.iter_mut().map(|(subject, known)| (subject.context().clone(), &mut known.row));
-            if !self.fill_within(empty, &mut left, |content| content.text.len()).await? {
+            if !self.fill_texts_within(empty, &mut left).await? {
                 return Err(Limit::ReferencedBytes(self.settings.max_referenced_bytes).into());
             }
             for (subject, found) in rows {
