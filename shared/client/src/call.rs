@@ -75,7 +75,9 @@ impl<'de, T: DeserializeOwned> Deserialize<'de> for Whole<T> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
         let mut json = Value::deserialize(input)?;
         let passed_on = PASSED_ON.map(|name| (name, json.get_mut(name).map(Value::take)));
-        let typed = T::deserialize(&json).map_err(D::Error::custom)?;
+        let typed = T::deserialize(&json)
+            .or_else(|error| T::deserialize(&without_negative_numbers(&json)).map_err(|_| error))
+            .map_err(D::Error::custom)?;
         for (name, value) in passed_on {
             if let Some(value) = value {
                 json[name] = value;
@@ -85,11 +87,20 @@ impl<'de, T: DeserializeOwned> Deserialize<'de> for Whole<T> {
     }
 }
 
+/// A registry may send -1 for a number that it does not know. That fails only the answers which need the number.
+fn without_negative_numbers(answer: &Value) -> Value {
+    let mut answer = answer.clone();
+    if let Some(members) = answer.as_object_mut() {
+        members.retain(|_, value| value.as_i64().is_none_or(|number| number >= 0));
+    }
+    answer
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::calls;
-    use registrar_api::Schema;
+    use registrar_api::{Schema, SchemaString};
 
     #[test]
     fn names_and_values_are_encoded() {
@@ -103,5 +114,15 @@ mod tests {
         let Whole::<Schema<'_>> { typed, json } = serde_json::from_str(text).unwrap();
         assert_eq!((typed.id, typed.version, &*typed.schema_type), (7, 2, "AVRO"));
         assert_eq!(json.to_string(), text);
+    }
+
+    #[test]
+    fn a_negative_number_fails_only_an_answer_that_needs_it() {
+        let text = r#"{"id":7,"maxId":-1,"schema":"{}","version":-1}"#;
+        let Whole::<SchemaString<'_>> { typed, json } = serde_json::from_str(text).unwrap();
+        assert_eq!((typed.version, typed.max_id, &*typed.schema), (None, None, "{}"));
+        assert_eq!(json.to_string(), text);
+        let error = serde_json::from_str::<Whole<Schema<'_>>>(text).err().unwrap();
+        assert!(error.to_string().contains("`-1`"), "{error}");
     }
 }
