@@ -130,6 +130,11 @@ def test_a_function_has_no_level_of_the_local_build():
     assert local["package"].keys() == shipped["package"].keys()
 
 
+def test_each_exempt_file_exists():
+    lines = (ROOT / "tests/lint/exempt.txt").read_text().splitlines()
+    assert [name for name in lines if not name.startswith("#") and not (ROOT / name).is_file()] == []
+
+
 def test_new_files_are_linted_and_old_ones_are_not():
     assert "tests/runner/lint.py" in lint.files("python") and "tests/tidy/tidy.py" not in lint.files("python")
     assert "tests/run" in lint.files("shell") and "infra/release/program.sh" not in lint.files("shell")
