@@ -71,11 +71,11 @@ Parameters:
   Codecs: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Adds a function for POST /x/encode, /x/decode and /x/infer: docs/guides/codecs.md." }
   Ui: { Type: String, Default: "false", AllowedValues: ["false", "true"],
-    Description: "Adds a function for the pages at /ui, which have their own sign-in in every Access mode: docs/operate/aws-web-ui.md." }
+    Description: "Adds a function for the web UI at /ui, which has its own sign-in in every Access mode: docs/operate/aws-web-ui.md." }
   UiUrl: { Type: String, Default: "", AllowedPattern: '(https://[^\s?#@]+/ui)?',
-    Description: "Public address of the pages, such as https://registry.example.com/ui. Needed only for OIDC or behind a proxy." }
+    Description: "Public address of the web UI, such as https://registry.example.com/ui. Needed only for OIDC or behind a proxy." }
   UiDashboardUrl: { Type: String, Default: "", AllowedPattern: '(https://\S+)?',
-    Description: "Address of a dashboard to which the pages link, such as the output Url of infra/metrics.yaml. Empty for none." }
+    Description: "Address of a dashboard to which the web UI links, such as the output Url of infra/metrics.yaml. Empty for none." }
   ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
     Description: "Name of the table to use. If empty, the stack has a table of its own, empty at first. A stack of 0.1.0 must set it." }
   ReplicaRegion: { Type: String, Default: "", AllowedPattern: "([a-z]+(-[a-z]+)+-[0-9]+)?",
@@ -116,14 +116,14 @@ Parameters:
     AllowedPattern: "([1-9][0-9]{0,9}-[1-9][0-9]{0,9})?"
     Description: >-
       Ids that new schemas get, as FIRST-LAST. Empty for all. For a restored table, and for several regions:
-      docs/operate/aws.md.
+      docs/operate/regions.md.
   KmsDataKeys:
     Type: String
     Default: ""
     AllowedPattern: "([A-Za-z0-9._-]{1,64}:[A-Za-z0-9+/]+=*(,[A-Za-z0-9._-]{1,64}:[A-Za-z0-9+/]+=*)*)?"
     Description: >-
       Keys that encrypt sensitive metadata, as NAME:CIPHERTEXT with commas between; the first encrypts. Empty for none:
-      then it is stored in clear. docs/operate/serve.md says how to make one.
+      then it is stored in clear. docs/security/metadata-encryption.md says how to make one.
   KmsKeyArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+)?",
     Description: "The KMS key with which KmsDataKeys were made." }
   KekKmsKeyArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+(,(?!$)|$))*',
@@ -148,7 +148,7 @@ Rules:
       - Assert: !And [!Equals [!Ref AnonymousRead, "false"], !Equals [!Ref CertificateRules, ""]]
         AssertDescription: AnonymousRead and CertificateRules need Access=keys.
       - Assert: !Or [!Equals [!Ref Issuers, ""], !Equals [!Ref Ui, "true"]]
-        AssertDescription: Issuers need Access=keys, or Ui=true for the sign-in to the pages.
+        AssertDescription: Issuers need Access=keys, or Ui=true for the sign-in to the web UI.
   TheWritingRegionCopiesTheAudit:
     RuleCondition: !Not [!Equals [!Ref AuditLogGroup, ""]]
     Assertions:
@@ -927,7 +927,7 @@ Outputs:
     Value: !Ref WriteFunction
   PagesUrl:
     Condition: HasUi
-    Description: The address of the pages, for a browser
+    Description: The address of the web UI
     Value: !If [HasUiUrl, !Ref UiUrl, !Join ["", [*url, /ui]]]
   UiKeyArn:
     Condition: HasUi

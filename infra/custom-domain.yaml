@@ -11,7 +11,7 @@ Parameters:
   CertificateArn: { Type: String, AllowedPattern: "arn:[a-z0-9-]+:acm:.+",
     Description: "A public certificate for that name, which ACM has issued in this region." }
   TrustStoreUri: { Type: String, Default: "", AllowedPattern: "(s3://.+)?",
-    Description: "A PEM file in S3. If set, every client needs a certificate of its authorities." }
+    Description: "A PEM file in S3. If set, every client needs a certificate from one of its CAs." }
   TrustStoreVersion: { Type: String, Default: "",
     Description: "The version of that file. The gateway reads the file again only if a parameter changes." }
 

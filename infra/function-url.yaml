@@ -334,7 +334,7 @@ Outputs:
     Value: !GetAtt PublicFunctionUrl.FunctionUrl
   PagesUrl:
     Condition: HasUi
-    Description: The address of the pages, for a browser
+    Description: The address of the web UI
     Value: !If [HasUiUrl, !Ref UiUrl, !Sub "${UiFunctionUrl.FunctionUrl}ui"]
   UiKeyArn:
     Condition: HasUi

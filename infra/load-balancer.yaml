@@ -22,7 +22,7 @@ Parameters:
   CertificateArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:acm:.+)?",
     Description: "Certificate for HTTPS on port 443. Only with Access=anonymous it may be empty, for plain HTTP on port 80." }
   TrustStoreArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:elasticloadbalancing:.+:truststore/.+)?",
-    Description: "Trust store of Elastic Load Balancing. If set, every client needs a certificate of its authorities." }
+    Description: "Trust store of Elastic Load Balancing. If set, every client needs a certificate from one of its CAs." }
   AccessLogBucket: { Type: String, Default: "", AllowedPattern: "([a-z0-9.-]{3,63})?",
     Description: "S3 bucket for the access log. Empty for none." }
   # template.yaml describes the parameters from here on.

@@ -1,4 +1,4 @@
-"""Restores the table of a registry to a point in time, under a new name: docs/operate/aws.md, "Restore".
+"""Restores the table of a registry to a point in time, under a new name: docs/operate/backup-restore.md.
 
 Needs boto3, and takes credentials and region from the environment or the profile. It never writes to the source table.
 """

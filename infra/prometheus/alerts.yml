@@ -1,4 +1,4 @@
-# Rules for Prometheus. docs/operate/serve.md has a run book under the name of each.
+# Rules for Prometheus. docs/operate/run-books.md has a run book under the name of each.
 groups:
   - name: registrar
     rules:

@@ -133,7 +133,7 @@ variable "search" {
 }
 
 variable "ui" {
-  description = "Adds a function for the pages at /ui, which have their own sign-in in every mode: docs/operate/aws-web-ui.md."
+  description = "Adds a function for the web UI at /ui, which has its own sign-in in every mode: docs/operate/aws-web-ui.md."
   type        = bool
   default     = false
 }
@@ -159,7 +159,7 @@ variable "ui_url" {
 }
 
 variable "ui_dashboard_url" {
-  description = "Address of a dashboard to which the pages link. Empty for none."
+  description = "Address of a dashboard to which the web UI links. Empty for none."
   type        = string
   default     = ""
   validation {

@@ -1,4 +1,4 @@
-"""The rows of the size benchmark for deep pages, filters, popular items and many references (docs/reference/scale.md).
+"""The rows of the size benchmark for deep pages, filters, popular items and many references (docs/reference/performance.md).
 
 Each part has a data folder of its own. A part loads its data, and returns a title and a function that makes one round of requests.
 """
@@ -185,7 +185,7 @@ PARTS = {"lists": (lists, 10_000), "referrers": (referrers, 20_000), "users": (u
 
 
 def section(part, scale):
-    """Loads and measures a part at `scale` times its size; returns its lines of docs/reference/scale.md."""
+    """Loads and measures a part at `scale` times its size; returns its tables as lines of Markdown."""
     prepare, count = PARTS[part]
     with tempfile.TemporaryDirectory() as work:
         bench = Bench(os.path.join(work, "data"), os.path.join(work, "log"))

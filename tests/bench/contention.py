@@ -1,4 +1,4 @@
-"""Many concurrent writers of one subject: the time until all have their answer (`docs/reference/scale.md`).
+"""Many concurrent writers of one subject: the time until all have their answer (`docs/reference/performance.md`).
 
     python3 tests/bench/contention.py [WRITERS] [ROUNDS]
 

@@ -1,11 +1,11 @@
-"""How the registry behaves as it grows: 100,000 subjects with 300,000 versions in `serve` on disk (docs/reference/scale.md).
+"""How the registry behaves as it grows: 100,000 subjects with 300,000 versions in `serve` on disk (docs/reference/performance.md).
 
     python3 tests/bench/size.py [--sizes 1000,10000,100000] [--versions 5000] [--rounds 50] [--data DIR] >FIGURES
     python3 tests/bench/size.py --only [lists] [referrers] [users] [references] [--scale 0.1]
 
 Loads through the API over several connections. At each size it measures load rate, size of the files, memory, and the round
 trips and times of each operation. Then it measures one subject of many versions, one schema of 4 MB, and the deletion of the
-large subject beside readers. Prints the section of docs/reference/scale.md that has the figures, and fails if the round trips or calls of
+large subject beside readers. Prints the figures as Markdown, and fails if the round trips or calls of
 an operation that must be flat differ between sizes. Takes a quarter of an hour or more, by the speed of the disk, and a few GB
 (REGISTRAR_BIN, or the release build).
 

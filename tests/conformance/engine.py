@@ -1,4 +1,4 @@
-"""The store's tests and the conformance cases over another DynamoDB, by HTTP: `docs/internals/other-engines.md`.
+"""The store's tests and the conformance cases over another DynamoDB, by HTTP: `docs/internals/verification.md`.
 
 An engine is a folder with a `server.py`, which prints its port, and an `exceptions.tsv`.
 

@@ -5,7 +5,7 @@
     with deployed(tls=(cert_file, key_file), Ui="true") as registry:
         registry.ui_url                     # https, as a browser needs it for the cookies of the pages
 
-docs/operate/aws-access.md, "What is tested", says what is modelled. The functions are beside the program under test.
+docs/reference/not-tested.md says what is modelled. The functions are beside the program under test.
 """
 import contextlib
 import functools

@@ -1,4 +1,4 @@
-"""Size, start, invocations and memory of built functions, side by side (`docs/reference/lambda.md`): `measure.py NAME=BOOTSTRAP...`.
+"""Size, start, invocations and memory of built functions, side by side (`docs/reference/performance.md`): `measure.py NAME=BOOTSTRAP...`.
 
 The functions take turns, so that a busy machine slows them alike. One for another processor gets only its size.
 """

@@ -83,7 +83,7 @@ def packed(function):
 
 
 def create_data_key(endpoint):
-    """A data key as docs/operate/serve.md makes one: what the functions are given, and the key itself."""
+    """A data key as docs/security/metadata-encryption.md makes one: what the functions are given, and the key itself."""
     kms = boto3.client("kms", endpoint_url=endpoint, region_name=REGION, aws_access_key_id="test", aws_secret_access_key="test")
     context = {"registrar": "metadata"}
     key = kms.create_key()["KeyMetadata"]["KeyId"]

@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import citations
+import links
 import modules
 import setting_names
 import shared_data
@@ -275,6 +276,8 @@ def main():
     for place, text in citations.check(ROOT, tracked(), text_of):
         problem(place, text)
     for place, text in setting_names.check(tracked(), text_of, is_test):
+        problem(place, text)
+    for place, text in links.check(tracked(), text_of) + links.unlisted(tracked(), text_of):
         problem(place, text)
     shared_data.check()
     for line in problems:

@@ -1,4 +1,4 @@
-//! Replays the kept inputs of the fuzz targets without a fuzzer: `docs/internals/fuzzing.md`.
+//! Replays the kept inputs of the fuzz targets without a fuzzer: `docs/internals/verification.md#fuzzing`.
 
 use std::panic::catch_unwind;
 use std::path::Path;

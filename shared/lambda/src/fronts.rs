@@ -1,4 +1,4 @@
-//! The senders of events that a function accepts (`docs/operate/aws-access.md`, "Fronts").
+//! The senders of events that a function accepts (`docs/operate/aws-access.md`, "Who can invoke the functions").
 
 use crate::event::EventSource;
 use registrar_http::AccessMode;

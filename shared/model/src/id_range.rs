@@ -4,7 +4,7 @@ use crate::SchemaId;
 use std::fmt;
 
 /// A range of schema ids from 1, both ends included. Writers in different regions have ranges that do not overlap, so that
-/// an acknowledged id never gets another meaning (`docs/operate/serve.md`).
+/// an acknowledged id never gets another meaning (`docs/operate/regions.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct IdRange {
     first: SchemaId,

@@ -1,4 +1,4 @@
-//! Whether `serve` starts closed, open or not at all (`docs/security/authorization.md`, "Close a registry").
+//! Whether `serve` starts closed, open or not at all (`docs/security/authentication.md`, "Require authentication").
 
 use registrar_http::{AccessMode, GateOptions};
 use registrar_store::Store;

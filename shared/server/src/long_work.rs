@@ -11,7 +11,7 @@
 //! Why the future moves, and not only the computation: a parsed schema takes many times the memory of its text, and a check
 //! holds two parsed schemas. In a queue of computations, each waiting request would hold all that it has read and parsed.
 //! Here a request has a place before it parses, and keeps the place until it is answered or leaves. So at most as many large
-//! trees exist as there are places (`docs/reference/limits.md` has the bound that is tested).
+//! trees exist as there are places (`docs/internals/verification.md` has the bound that is tested).
 
 use http_body_util::Full;
 use hyper::Response;

@@ -1,6 +1,6 @@
 //! Partial answers, which DynamoDB gives under load: a batch that leaves keys unprocessed, a short or empty page that
 //! is not the last. The store asks again for exactly the missing part; if it never comes, the retry budget ends the
-//! operation. `docs/internals/faults.md` has the same for every operation.
+//! operation. `docs/internals/verification.md#faults` has the same for every operation.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

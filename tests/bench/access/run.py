@@ -1,4 +1,4 @@
-"""Measures the processor time that authentication, rights and audit cost in `registrar serve`: `docs/reference/performance-access.md`.
+"""Measures the processor time that authentication, rights and audit cost in `registrar serve`: `docs/reference/performance.md`.
 
 Prints tables. A wrong answer fails the run, and so does a viewer's list that costs more than twice an administrator's.
 """

@@ -1,4 +1,4 @@
-"""The store's tests and the conformance cases over moto's DynamoDB: `tests/run moto`, `docs/internals/other-engines.md`."""
+"""The store's tests and the conformance cases over moto's DynamoDB: `tests/run moto`, `docs/internals/verification.md`."""
 import sys
 from pathlib import Path
 

@@ -1,6 +1,6 @@
 """Hostile input on every endpoint and format against a `serve` on disk, while another client sends ordinary requests.
 
-    run.py             all kinds; the other client's latencies are printed and judged: `docs/reference/limits.md`, "Latency of other clients"
+    run.py             all kinds; the other client's latencies are printed and judged: `docs/internals/verification.md#hostile-input`
     run.py --latency   the same with more time for each kind, and with longer chains
     run.py --untimed   all kinds with few repetitions; latencies are not judged
     run.py KIND...     only these kinds

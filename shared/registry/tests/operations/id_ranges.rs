@@ -1,5 +1,5 @@
 //! Several writers with id ranges of their own over one table, and a writer that takes over from another
-//! (`docs/operate/serve.md`).
+//! (`docs/operate/regions.md`).
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

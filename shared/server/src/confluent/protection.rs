@@ -29,11 +29,11 @@ const REPLACEMENTS: &[(&[&str], &str)] = &[
         &["extension.class", "initializor"],
         "no Java plugin runs here; roles and rule sets are built in (docs/security/authorization.md)",
     ),
-    (&["encoder.secret", "encoder.old.secret"], "use REGISTRAR_KEY_FILE (docs/operate/serve.md)"),
+    (&["encoder.secret", "encoder.old.secret"], "use REGISTRAR_KEY_FILE (docs/security/metadata-encryption.md)"),
     (&["dos.", "rate.limit", "connection.limit"], "use REGISTRAR_REQUESTS_PER_SECOND and REGISTRAR_MAX_CONNECTIONS"),
     (&["csrf", "reject.options"], "only web pages of REGISTRAR_ALLOWED_ORIGINS may write (docs/operate/serve.md)"),
     (&["nosniff"], "use REGISTRAR_RESPONSE_HEADERS (docs/operate/serve.md)"),
-    (&["proxy.protocol"], "use REGISTRAR_FORWARDERS (docs/security/authorization.md)"),
+    (&["proxy.protocol"], "use REGISTRAR_FORWARDERS (docs/security/authentication.md)"),
 ];
 
 /// Beginnings of the settings with which Confluent's server protects itself. A plugin needs one of them to be loaded.

@@ -1,7 +1,7 @@
 //! Ids: counters of a context, one for each range that ids are given from.
 //!
 //! Each is an item of its own, known by the first id of its range. So writers with different ranges never write the same
-//! item: replication between regions replaces whole items, and a counter must never go back (`docs/operate/serve.md`).
+//! item: replication between regions replaces whole items, and a counter must never go back (`docs/operate/regions.md`).
 
 use super::key::{COUNTER_PREFIX, counted_from, counter_pk};
 use crate::protocol::key::Key;

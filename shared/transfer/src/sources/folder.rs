@@ -1,4 +1,4 @@
-//! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/guides/export.md` has the format.
+//! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/guides/ci.md` has the format.
 
 use crate::config;
 use crate::files::{self, at, checksum};

@@ -1,4 +1,4 @@
-//! The exceptions for normalized Protobuf texts that change when they are read back, as in the vectors (`docs/internals/fuzzing.md`).
+//! The exceptions for normalized Protobuf texts that change when they are read back, as in the vectors (`docs/reference/compatibility.md`).
 
 /// The text without the lines that are left of blocks without fields, which normalizing drops.
 pub(super) fn without_places(text: &str) -> String {

@@ -1,7 +1,7 @@
 //! Fuzz targets of the server, and all targets together.
 //!
 //! The targets of the schema languages are in `tests/fuzz/format_targets`, which compiles without the server. A broken
-//! rule is a panic. `docs/internals/fuzzing.md` says how to run them with libFuzzer; [`mutations`] runs them without.
+//! rule is a panic. `docs/internals/verification.md#fuzzing` says how to run them with libFuzzer; [`mutations`] runs them without.
 
 mod answer;
 mod bodies;

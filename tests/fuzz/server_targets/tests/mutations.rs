@@ -1,4 +1,4 @@
-//! Gives every target its kept inputs and changed ones, for a few seconds each (`docs/internals/fuzzing.md`).
+//! Gives every target its kept inputs and changed ones, for a few seconds each (`docs/internals/verification.md#fuzzing`).
 //!
 //! `REGISTRAR_FUZZ_SECONDS` is the time for each target, 3 by default; `sequences` gets ten times that.
 //! `REGISTRAR_FUZZ_SEED` is the seed, 1 by default: equal in each run, so that a finding comes from the change under test.

@@ -1,4 +1,4 @@
-//! Many writers at once over a model of DynamoDB (`docs/internals/contention.md`).
+//! Many writers at once over a model of DynamoDB (`docs/internals/verification.md#contention`).
 //!
 //! [`ModelTable`] adds latency, conflicts and throttling to a table. A [`Crowd`] runs processes over it, and a [`Report`] has
 //! their figures. Everything runs on one thread in the time of a paused tokio runtime, so a seed decides every figure.

@@ -39,7 +39,7 @@ impl Default for Assumptions {
     }
 }
 
-/// A table that is as slow and as contended as `docs/internals/contention.md` says. Clones are the same table.
+/// A table that is as slow and as contended as `docs/internals/verification.md#contention` says. Clones are the same table.
 #[derive(Clone, Debug)]
 pub struct ModelTable {
     table: Arc<dyn Table>,

@@ -1,4 +1,4 @@
-//! The model of DynamoDB does what `docs/internals/contention.md` says.
+//! The model of DynamoDB does what `docs/internals/verification.md#contention` says.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

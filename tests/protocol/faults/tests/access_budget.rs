@@ -1,4 +1,4 @@
-//! What audit and keys add to each operation of the matrix (`docs/reference/pagination.md`, "Keys and audit").
+//! What audit and keys add to each operation of the matrix (`docs/reference/cost.md`).
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

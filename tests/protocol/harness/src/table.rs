@@ -12,7 +12,7 @@ use crate::database::Database;
 pub enum TestTable {
     /// The embedded table in memory, behind its cache.
     Embedded,
-    /// DynamoDB through the SDK: a stand-in in the process, or an endpoint that the environment names (`docs/internals/other-engines.md`).
+    /// DynamoDB through the SDK: a stand-in in the process, or an endpoint that the environment names (`docs/internals/verification.md`).
     DynamoDb,
 }
 

@@ -1,4 +1,4 @@
-//! The keys of principals: calls of our own (`docs/security/authorization.md`).
+//! The keys of principals: calls of our own (`docs/security/authentication.md`).
 
 use super::bodies::{KEY_REQUEST, KeyRequest, ROTATION, RotationRequest, show_key};
 use crate::gate::api_key::ApiKey;
