@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct ItemFlags {
-    /// Write the counted numbers of subjects, versions and schemas to the census; only with --data or --table
+    /// Count subjects, versions and schemas again, and store the counts; only with --data or --table
     #[arg(long)]
     recount: bool,
     /// Write the search hints that are missing or wrong, and remove the stale ones; only with --data or --table

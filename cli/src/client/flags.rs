@@ -21,7 +21,7 @@ pub(crate) struct ServerFlags {
     #[arg(long, global = true, help_heading = HEADING, value_name = "NAME")]
     #[arg(help = "Take URL and credentials from ~/.config/registrar/profiles.toml [env: REGISTRAR_PROFILE]")]
     profile: Option<String>,
-    /// PEM file of the authorities to trust for https, in place of the system's
+    /// PEM file of the CA certificates to trust for https, in place of the system's
     #[arg(long, global = true, help_heading = HEADING, value_name = "FILE")]
     ca_file: Option<String>,
     #[arg(help = format!("Time for one attempt of a call [default: {}]", declared::REGISTRAR_CLIENT_TIMEOUT.kind.default))]

@@ -59,7 +59,7 @@ struct NewKey {
     /// Group of the principal; may be repeated
     #[arg(long = "group", value_name = "NAME")]
     groups: Vec<String>,
-    /// Attribute that own policies read as a tag; may be repeated
+    /// Attribute that custom policies read as a tag; may be repeated
     #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = attribute)]
     attributes: Vec<(String, String)>,
     /// What the key is for
