@@ -22,7 +22,11 @@ pub(crate) enum Arguments {
 }
 
 #[derive(Parser)]
-#[command(name = "registrar", version, about = "A Confluent-compatible schema registry over one DynamoDB table")]
+#[command(
+    name = "registrar",
+    version,
+    about = "A Confluent-compatible schema registry over a folder or a DynamoDB table"
+)]
 #[command(after_help = EXIT_HELP, long_version = crate::version::LONG_VERSION.as_str())]
 pub(crate) struct Cli {
     #[command(subcommand)]
