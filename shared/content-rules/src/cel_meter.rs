@@ -20,7 +20,8 @@ pub(crate) const MATCHES: &str = "matches";
 
 /// The steps for a value. It may be copied, so they bound memory as well: a step stands for about 6 bytes.
 const STEPS_PER_VALUE: usize = 16;
-const BYTES_PER_STEP: usize = 4;
+/// A text exists twice while it is joined with another one.
+const BYTES_PER_STEP: usize = 2;
 
 type Outcome<'b, 'v> = Result<CowVal<'b, 'v>, ExecutionError>;
 type Function = Box<dyn for<'b, 'v> Fn(&mut FunctionContext<'b, 'v>) -> Outcome<'b, 'v> + Send + Sync>;

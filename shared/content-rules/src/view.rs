@@ -10,7 +10,7 @@ use std::collections::HashSet;
 const STEPS_PER_BYTE: usize = 2;
 /// The steps for each type and field, and for so many bytes of its path.
 const STEPS_PER_ENTRY: usize = 20;
-const PATH_BYTES_PER_STEP: usize = 4;
+const PATH_BYTES_PER_STEP: usize = 2;
 
 /// The parts of a schema, without those of the schemas that it refers to.
 pub(crate) struct View {
