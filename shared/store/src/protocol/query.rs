@@ -15,6 +15,7 @@ use crate::versions::row::VersionRow;
 use crate::{Store, StoreError};
 use futures_util::future::Either;
 use registrar_model::{ContextName, Guid, NamePattern, SchemaId, Subject, Version};
+use std::cmp::Reverse;
 
 /// How many rows a search from the newest reads at first. Mostly the first row is the wanted one.
 const FIRST_ROWS: usize = 10;
@@ -102,18 +103,19 @@ impl Store {
     }
 
     /// Of the usages of one id by one subject, the one that was written last. An import may write a lower version after a higher
-    /// one. Within one millisecond the revisions of the rows decide.
+    /// one. The revisions of the rows decide, since the clocks of two writers may differ. Times only limit the rows that are read.
     pub(crate) async fn written_last(
         &self,
         context: &ContextName,
         items: &[Item],
     ) -> Result<Option<Usage>, StoreError> {
+        const ROWS: usize = 16;
         let mut usages: Vec<Usage> = items.iter().map(|item| Usage::decode(context, item)).collect::<Result<_, _>>()?;
-        let last = usages.iter().map(|usage| usage.written).max();
-        usages.retain(|usage| Some(usage.written) == last);
         if usages.len() < 2 {
             return Ok(usages.pop());
         }
+        usages.sort_by_key(|usage| Reverse((usage.written, usage.version)));
+        usages.truncate(ROWS);
         let keys = usages.iter().map(|usage| Key::Version(usage.subject.clone(), usage.version));
         let fetched = Box::pin(self.fetch(keys)).await?;
         let mut revisions = Vec::with_capacity(usages.len());
