@@ -66,6 +66,9 @@ MAY_USE["registrar-server"] = {"registrar-dynamodb", "registrar-embedded", "regi
 MAY_USE["registrar"].add("registrar-server")
 for configured in ("", "-registry", "-http", "-lambda", "-server"):
     MAY_USE["registrar" + configured].add("registrar-settings")
+MAY_USE["registrar-text"] = set()
+for reading in ("", "-client", "-codecs", "-http", "-identity", "-lambda", "-net", "-pages", "-server", "-transfer"):
+    MAY_USE["registrar" + reading].add("registrar-text")
 # The other crates that these may use, because they only compute. A crate that is not named here has no such limit.
 MAY_USE_OTHERS = {
     "registrar-model": {"strum", "uuid"},

@@ -1,0 +1,54 @@
+//! The comments of a text, in which the encoding does not matter.
+
+use std::ops::Range;
+
+/// How a kind of file writes comments. Bytes that are not UTF-8 are read as Latin-1 there, and refused elsewhere, because a wrong
+/// guess would change a name or a value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Comments {
+    /// No comments, as in JSON.
+    None,
+    /// `#`, as in TOML and lists.
+    Hash,
+    /// `//` and `/* */`, as in Protobuf and Cedar.
+    Slashes,
+    /// `--` and `/* */`, as in SQL.
+    Dashes,
+}
+
+impl Comments {
+    /// Returns the places of the comments, in order. A marker in quotes or, for `#`, within a word begins none.
+    pub(crate) fn find(self, bytes: &[u8]) -> Vec<Range<usize>> {
+        let (mut found, mut at) = (Vec::new(), 0);
+        while let Some(rest @ [first, ..]) = bytes.get(at..) {
+            let begins_word = at == 0 || bytes[at - 1].is_ascii_whitespace();
+            let comment = match (self, rest) {
+                (Self::Hash, [b'#', ..]) if begins_word => Some(length_through(rest, b"\n")),
+                (Self::Slashes, [b'/', b'/', ..]) | (Self::Dashes, [b'-', b'-', ..]) => {
+                    Some(length_through(rest, b"\n"))
+                }
+                (Self::Slashes | Self::Dashes, [b'/', b'*', inner @ ..]) => Some(2 + length_through(inner, b"*/")),
+                _ => None,
+            };
+            found.extend(comment.map(|length| at..at + length));
+            at += comment.unwrap_or_else(|| if matches!(first, b'"' | b'\'') { quoted_length(rest) } else { 1 });
+        }
+        found
+    }
+}
+
+fn length_through(bytes: &[u8], end: &[u8]) -> usize {
+    bytes.windows(end.len()).position(|window| window == end).map_or(bytes.len(), |at| at + end.len())
+}
+
+/// Returns the length of the string that `bytes` begins with. One that is not closed ends with its line.
+fn quoted_length(bytes: &[u8]) -> usize {
+    let mut at = 1;
+    while let Some(&byte) = bytes.get(at) {
+        at += if byte == b'\\' { 2 } else { 1 };
+        if byte == bytes[0] || byte == b'\n' {
+            break;
+        }
+    }
+    at
+}

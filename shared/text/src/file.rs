@@ -1,0 +1,60 @@
+//! Whole files, read up to a limit.
+
+use crate::comments::Comments;
+use crate::encoding::{decode, decode_latin1};
+use std::fs::File;
+use std::io::{self, ErrorKind, Read};
+use std::path::{Path, PathBuf};
+
+/// A limit for files that people write. It stops a wrong path, such as that of a device or a backup, before memory runs out.
+pub const MAX_BYTES: u64 = 32 << 20;
+
+/// Reads a file of at most `max_bytes`, and returns what [`decode`] makes of it.
+pub fn read(path: &Path, comments: Comments, max_bytes: u64) -> io::Result<String> {
+    read_from(open(path, max_bytes)?, comments, max_bytes)
+}
+
+/// Like [`read`], for stdin or a file that is open.
+pub fn read_from(reader: impl Read, comments: Comments, max_bytes: u64) -> io::Result<String> {
+    decode(&bounded(reader, max_bytes)?, comments)
+}
+
+/// Like [`read`], for Java's properties, which are ISO 8859-1 unless they are valid UTF-8.
+pub fn read_latin1(path: &Path, max_bytes: u64) -> io::Result<String> {
+    decode_latin1(&bounded(open(path, max_bytes)?, max_bytes)?)
+}
+
+/// Replaces a leading `~` by the home folder, as a shell would have done if the path were not in a file.
+pub fn expand_home(path: &Path) -> io::Result<PathBuf> {
+    let Ok(rest) = path.strip_prefix("~") else { return Ok(path.to_owned()) };
+    let home =
+        std::env::home_dir().ok_or_else(|| io::Error::other("~ stands for the home folder, but HOME is not set"))?;
+    Ok(home.join(rest))
+}
+
+fn open(path: &Path, max_bytes: u64) -> io::Result<File> {
+    let file = File::open(path)?;
+    if file.metadata()?.len() > max_bytes { Err(too_large(max_bytes)) } else { Ok(file) }
+}
+
+/// Pipes and devices have no length, so the limit is applied while reading too.
+fn bounded(reader: impl Read, max_bytes: u64) -> io::Result<Vec<u8>> {
+    let (mut reader, mut bytes) = (reader.take(max_bytes.saturating_add(1)), Vec::new());
+    reader.read_to_end(&mut bytes)?;
+    if reader.limit() == 0 { Err(too_large(max_bytes)) } else { Ok(bytes) }
+}
+
+fn too_large(max_bytes: u64) -> io::Error {
+    io::Error::new(ErrorKind::FileTooLarge, format!("it has more than {max_bytes} bytes"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn endless_input_ends_at_the_limit() {
+        assert_eq!(read_from(io::repeat(b'a'), Comments::None, 3).unwrap_err().kind(), ErrorKind::FileTooLarge);
+        assert_eq!(read_from(&b"abc"[..], Comments::None, 3).unwrap(), "abc");
+    }
+}

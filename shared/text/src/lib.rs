@@ -1,0 +1,17 @@
+//! Text as people save it, and text that is safe for a terminal.
+//!
+//! Editors and shells add byte order marks, write UTF-16 and end lines with CRLF. Every file that a person may have saved is read
+//! here, so that all of these give what the clean file gives. An error names cause and line, but neither the path, which the caller
+//! adds, nor the content, which may be a secret.
+
+mod comments;
+mod encoding;
+mod file;
+mod stream;
+mod terminal;
+
+pub use comments::Comments;
+pub use encoding::{decode, line, secret};
+pub use file::{MAX_BYTES, expand_home, read, read_from, read_latin1};
+pub use stream::TextStream;
+pub use terminal::{printable, printable_line};

@@ -1,0 +1,42 @@
+//! Text without the control characters that a terminal would obey.
+
+use std::borrow::Cow;
+
+/// Writes each control character but line feed and tab as `\u009b` is written. JSON keeps its meaning.
+pub fn printable(text: &str) -> Cow<'_, str> {
+    escape(text, |character| character.is_control() && !matches!(character, '\n' | '\t'))
+}
+
+/// Like [`printable`], but also escapes line feeds and tabs.
+pub fn printable_line(text: &str) -> Cow<'_, str> {
+    escape(text, char::is_control)
+}
+
+fn escape(text: &str, is_obeyed: impl Fn(char) -> bool) -> Cow<'_, str> {
+    if !text.contains(&is_obeyed) {
+        return Cow::Borrowed(text);
+    }
+    let mut escaped = String::with_capacity(text.len() + 5);
+    for character in text.chars() {
+        if is_obeyed(character) {
+            escaped.push_str("\\u00");
+            escaped.extend(
+                [4, 0].into_iter().filter_map(|shift| char::from_digit(u32::from(character) >> shift & 15, 16)),
+            );
+        } else {
+            escaped.push(character);
+        }
+    }
+    Cow::Owned(escaped)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn control_characters_are_escaped_as_in_json() {
+        assert_eq!(printable("ä\u{1b}\u{7f}\u{9b}\r\n\t"), "ä\\u001b\\u007f\\u009b\\u000d\n\t");
+        assert_eq!(printable_line("a\n"), "a\\u000a");
+    }
+}
