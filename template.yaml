@@ -8,6 +8,7 @@ Metadata:
   # W1100 says that CloudFormation reads no YAML merges. `sam build` writes them out.
   cfn-lint: { config: { ignore_checks: [W1100] } }
 
+# A number that is part of a version has its default in quotes: SAM gives 512 and "512" different ids.
 Parameters:
   Access: { Type: String, Default: keys, AllowedValues: [keys, iam, authorizer, report-only, anonymous],
     Description: "How callers are identified: docs/operate/aws-access.md. report-only and anonymous let everybody read and write." }
@@ -37,9 +38,9 @@ Parameters:
     Description: "Whether new versions need a subject of 1 to 249 letters, digits, dots, underscores and hyphens." }
   IdsBy: { Type: String, Default: context, AllowedValues: [context, subject],
     Description: "Whether a read by id needs a right on the context, or on a subject that uses the id." }
-  AccessCacheSeconds: { Type: Number, Default: 0, MinValue: 0, MaxValue: 3600,
+  AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600,
     Description: "Seconds by which a revocation may count late. More than 0 saves reads of the table." }
-  AuditDays: { Type: Number, Default: 400, MinValue: 0, MaxValue: 36500,
+  AuditDays: { Type: Number, Default: "400", MinValue: 0, MaxValue: 36500,
     Description: "Days the table keeps an audit event. 0 records none." }
   AuditLogGroup: { Type: String, Default: "", AllowedPattern: '[\w./#-]{0,512}',
     Description: "Name of a log group of yours, which gets a copy of the audit events every five minutes. Empty for none." }
@@ -80,11 +81,15 @@ Parameters:
     Description: "Name of the table to use. If empty, the stack has a table of its own, empty at first. A stack of 0.1.0 must set it." }
   ReplicaRegion: { Type: String, Default: "", AllowedPattern: "([a-z]+(-[a-z]+)+-[0-9]+)?",
     Description: "A second region for the stack's own table. Empty for none." }
+  MaxReadUnits: { Type: String, Default: "none", AllowedPattern: "none|[1-9][0-9]*",
+    Description: "Read request units per second above which DynamoDB throttles the stack's own table, in each region. It caps the bill." }
+  MaxWriteUnits: { Type: String, Default: "none", AllowedPattern: "none|[1-9][0-9]*",
+    Description: "Write request units per second above which DynamoDB throttles the stack's own table. It caps the bill." }
   Replica: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether another region writes the table. If true, the functions refuse every write and have no right to write." }
   Architecture: { Type: String, Default: arm64, AllowedValues: [arm64, x86_64],
     Description: "Processor of the functions. The build compiles for the same one." }
-  MemorySize: { Type: Number, Default: 512, MinValue: 128, MaxValue: 10240,
+  MemorySize: { Type: Number, Default: "512", MinValue: 128, MaxValue: 10240,
     Description: "Memory of each function in MB. Processor time grows with it." }
   ReaderConcurrency: { Type: String, Default: "none", AllowedPattern: "none|0|[1-9][0-9]*",
     Description: "Reserved concurrency of the read function, which is also its limit. 0 stops the function." }
@@ -175,6 +180,11 @@ Rules:
     Assertions:
       - Assert: !Equals [!Ref ExistingTable, ""]
         AssertDescription: The stack does not change an ExistingTable. Leave ReplicaRegion empty, and use update-table.
+  CapsAreForTheOwnTable:
+    RuleCondition: !Not [!Equals [!Ref ExistingTable, ""]]
+    Assertions:
+      - Assert: !And [!Equals [!Ref MaxReadUnits, "none"], !Equals [!Ref MaxWriteUnits, "none"]]
+        AssertDescription: The stack does not change an ExistingTable. Set MaxReadUnits and MaxWriteUnits to none, and use update-table.
 
 Conditions:
   ByIam: !Equals [!Ref Access, iam]
@@ -189,6 +199,10 @@ Conditions:
   HasDetailedMetrics: !Equals [!Ref DetailedMetrics, "true"]
   OwnsTable: !Equals [!Ref ExistingTable, ""]
   HasSecondRegion: !Not [!Equals [!Ref ReplicaRegion, ""]]
+  CapsReads: !Not [!Equals [!Ref MaxReadUnits, "none"]]
+  CapsWrites: !Not [!Equals [!Ref MaxWriteUnits, "none"]]
+  # In other partitions the gateway does not offer TLS 1.0, and has other security policies.
+  OffersOldTls: !Or [!Equals [!Ref AWS::Partition, aws], !Equals [!Ref AWS::Partition, aws-cn]]
   ReadsSecrets: !Not [!Equals [!Ref SecretArns, ""]]
   Encrypts: !Not [!Equals [!Ref KmsDataKeys, ""]]
   IsReplica: !Equals [!Ref Replica, "true"]
@@ -214,6 +228,8 @@ Globals:
     # table until 2 seconds before this, at most 20 seconds.
     Timeout: 25
     AutoPublishAlias: live
+    # A version that is kept can still be invoked, with the `Access` that it had.
+    VersionDeletionPolicy: Delete
     DeploymentPreference:
       Type: !If [Gradual, !Ref Rollout, AllAtOnce]
       Alarms: !If
@@ -222,12 +238,12 @@ Globals:
         - []
     # The value is the first item. SAM publishes a version if the text of a function changes, and `!Ref` is the same text for
     # every value. In this property SAM puts in the values first. So the list names every parameter that is part of a version;
-    # a change of one that is missing would never reach the alias. Reserved concurrency is not part of a version.
+    # a change of one that is missing would never reach the alias.
     Tracing: &tracing !Select
       - 0
       - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref Replica, !Ref BasePath, !Ref IdRange,
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
-         !Ref KekKmsKeyArns,
+         !Ref KekKmsKeyArns, !Ref ReaderConcurrency, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
          !Ref AuditDays, !Ref Metrics, !Ref RequestLog, !Ref Access, !Ref CertificateRules, !Ref AuditLogGroup]
     Environment:
@@ -255,6 +271,9 @@ Globals:
         REGISTRAR_METRICS: !Ref Metrics
         REGISTRAR_REQUEST_LOG: !Ref RequestLog
         RUST_LOG: !Ref LogLevel
+        # No function reads this. Lambda refuses a new version of a function that has not changed, and these parameters can
+        # change the id of a version and nothing else, as ExistingTable does if it names the stack's own table.
+        STACK_PARAMETERS: !Sub "${ExistingTable},${MemorySize},${ReaderConcurrency},${WriterConcurrency}"
 
 Resources:
   # Kept when the stack is deleted: schemas are needed as long as data that was written with them.
@@ -270,12 +289,15 @@ Resources:
         - Region: !Ref AWS::Region
           DeletionProtectionEnabled: true
           PointInTimeRecoverySpecification: { PointInTimeRecoveryEnabled: true }
+          ReadOnDemandThroughputSettings: &readCap !If [CapsReads, { MaxReadRequestUnits: !Ref MaxReadUnits }, !Ref AWS::NoValue]
         - !If
           - HasSecondRegion
           - Region: !Ref ReplicaRegion
             DeletionProtectionEnabled: true
             PointInTimeRecoverySpecification: { PointInTimeRecoveryEnabled: true }
+            ReadOnDemandThroughputSettings: *readCap
           - !Ref AWS::NoValue
+      WriteOnDemandThroughputSettings: !If [CapsWrites, { MaxWriteRequestUnits: !Ref MaxWriteUnits }, !Ref AWS::NoValue]
       # A second region needs the stream.
       StreamSpecification: { StreamViewType: NEW_AND_OLD_IMAGES }
       # Only audit events have the attribute.
@@ -305,6 +327,9 @@ Resources:
       EndpointConfiguration:
         Type: !If [IsPrivate, PRIVATE, REGIONAL]
         VPCEndpointIds: !If [IsPrivate, !Split [",", !Ref VpcEndpointIds], !Ref AWS::NoValue]
+      # API keys travel here, and the default policy accepts TLS 1.0. STRICT would refuse callers behind a proxy.
+      SecurityPolicy: &tls !If [OffersOldTls, SecurityPolicy_TLS13_1_2_2021_06, !Ref AWS::NoValue]
+      EndpointAccessMode: &accessMode !If [OffersOldTls, BASIC, !Ref AWS::NoValue]
       DisableExecuteApiEndpoint: !If [HasDefaultEndpoint, false, true]
       AccessLogSetting: !If
         - LogsAccess
@@ -375,6 +400,9 @@ Resources:
         info: { title: !Ref AWS::StackName, version: "1" }
         # SAM writes DisableExecuteApiEndpoint into this entry. The one that it would make itself lacks the url.
         servers: [{ url: / }]
+        # A new body overwrites the settings of the API, so it repeats these.
+        x-amazon-apigateway-security-policy: *tls
+        x-amazon-apigateway-endpoint-access-mode: *accessMode
         # Answers may be gzip, which the gateway passes on unchanged only for a binary type.
         x-amazon-apigateway-binary-media-types: ["*/*"]
         components:
@@ -916,6 +944,12 @@ Outputs:
   TableName:
     Description: The table, which is kept when the stack is deleted
     Value: *table
+  FirstKeyCommand:
+    Description: Run this next. It prints the first API key
+    Value: !Join ["", ["registrar keys create --table ", *table, !Sub " --region ${AWS::Region} --principal admin --role administrator"]]
+  DoctorCommand:
+    Description: Then run this, with the key in REGISTRAR_API_KEY. It checks the deployment
+    Value: !Join ["", ["registrar doctor ", *url, " --write"]]
   ApiId:
     Description: For infra/custom-domain.yaml
     Value: !Ref Api

@@ -22,11 +22,11 @@ Parameters:
   SelfApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   StrictSubjectNames: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   IdsBy: { Type: String, Default: context, AllowedValues: [context, subject] }
-  AccessCacheSeconds: { Type: Number, Default: 0, MinValue: 0, MaxValue: 3600 }
-  AuditDays: { Type: Number, Default: 400, MinValue: 0, MaxValue: 36500 }
+  AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600 }
+  AuditDays: { Type: Number, Default: "400", MinValue: 0, MaxValue: 36500 }
   Replica: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   Architecture: { Type: String, Default: arm64, AllowedValues: [arm64, x86_64] }
-  MemorySize: { Type: Number, Default: 512, MinValue: 128, MaxValue: 10240 }
+  MemorySize: { Type: Number, Default: "512", MinValue: 128, MaxValue: 10240 }
   WriterConcurrency: { Type: String, Default: "none", AllowedPattern: "none|0|[1-9][0-9]*" }
   AlarmTopicArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+)?" }
   Rollout:
@@ -97,6 +97,7 @@ Globals:
     MemorySize: !Ref MemorySize
     Timeout: 25
     AutoPublishAlias: live
+    VersionDeletionPolicy: Delete
     DeploymentPreference:
       Type: !If [Gradual, !Ref Rollout, AllAtOnce]
       Alarms: !If
@@ -108,7 +109,7 @@ Globals:
       - 0
       - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref TableName, !Ref Replica, !Ref IdRange,
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
-         !Ref KekKmsKeyArns,
+         !Ref KekKmsKeyArns, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
          !Ref AuditDays, !Ref Metrics, !Ref RequestLog]
     Environment:
@@ -133,6 +134,7 @@ Globals:
         REGISTRAR_METRICS: !Ref Metrics
         REGISTRAR_REQUEST_LOG: !Ref RequestLog
         RUST_LOG: !Ref LogLevel
+        STACK_PARAMETERS: !Sub "${ExistingTable},${TableName},${MemorySize},${WriterConcurrency}"
 
 Resources:
   # `Function` was open behind a URL that needed a signature. With another id, no update or rollback makes that code public.
@@ -332,6 +334,12 @@ Outputs:
   Url:
     Description: The function URL
     Value: !GetAtt PublicFunctionUrl.FunctionUrl
+  FirstKeyCommand:
+    Description: Run this next. It prints the first API key
+    Value: !Join ["", ["registrar keys create --table ", *table, !Sub " --region ${AWS::Region} --principal admin --role administrator"]]
+  DoctorCommand:
+    Description: Then run this, with the key in REGISTRAR_API_KEY. It checks the deployment
+    Value: !Join ["", ["registrar doctor ", !GetAtt PublicFunctionUrl.FunctionUrl, " --write"]]
   PagesUrl:
     Condition: HasUi
     Description: The address of the web UI

@@ -36,11 +36,11 @@ Parameters:
   SelfApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   StrictSubjectNames: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   IdsBy: { Type: String, Default: context, AllowedValues: [context, subject] }
-  AccessCacheSeconds: { Type: Number, Default: 0, MinValue: 0, MaxValue: 3600 }
-  AuditDays: { Type: Number, Default: 400, MinValue: 0, MaxValue: 36500 }
+  AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600 }
+  AuditDays: { Type: Number, Default: "400", MinValue: 0, MaxValue: 36500 }
   Replica: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   Architecture: { Type: String, Default: arm64, AllowedValues: [arm64, x86_64] }
-  MemorySize: { Type: Number, Default: 512, MinValue: 128, MaxValue: 10240 }
+  MemorySize: { Type: Number, Default: "512", MinValue: 128, MaxValue: 10240 }
   ReaderConcurrency: { Type: String, Default: "none", AllowedPattern: "none|0|[1-9][0-9]*" }
   WriterConcurrency: { Type: String, Default: "none", AllowedPattern: "none|0|[1-9][0-9]*" }
   AlarmTopicArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+)?" }
@@ -122,6 +122,7 @@ Globals:
     MemorySize: !Ref MemorySize
     Timeout: 25
     AutoPublishAlias: live
+    VersionDeletionPolicy: Delete
     DeploymentPreference:
       Type: !If [Gradual, !Ref Rollout, AllAtOnce]
       Alarms: !If
@@ -133,7 +134,7 @@ Globals:
       - 0
       - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref Replica, !Ref IdRange,
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
-         !Ref KekKmsKeyArns,
+         !Ref KekKmsKeyArns, !Ref ReaderConcurrency, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
          !Ref AuditDays, !Ref Metrics, !Ref RequestLog, !Ref Access, !Ref CertificateRules]
     Environment:
@@ -161,6 +162,7 @@ Globals:
         REGISTRAR_METRICS: !Ref Metrics
         REGISTRAR_REQUEST_LOG: !Ref RequestLog
         RUST_LOG: !Ref LogLevel
+        STACK_PARAMETERS: !Sub "${MemorySize},${ReaderConcurrency},${WriterConcurrency}"
 
 Resources:
   SecurityGroup:
@@ -598,7 +600,13 @@ Resources:
 Outputs:
   Url:
     Description: The value of schema.registry.url. With a certificate, clients use a name of it that leads to this host.
-    Value: !If [HasCertificate, !Sub "https://${LoadBalancer.DNSName}", !Sub "http://${LoadBalancer.DNSName}"]
+    Value: &url !If [HasCertificate, !Sub "https://${LoadBalancer.DNSName}", !Sub "http://${LoadBalancer.DNSName}"]
+  FirstKeyCommand:
+    Description: Run this next. It prints the first API key
+    Value: !Join ["", ["registrar keys create --table ", !Ref ExistingTable, !Sub " --region ${AWS::Region} --principal admin --role administrator"]]
+  DoctorCommand:
+    Description: Then run this, with the key in REGISTRAR_API_KEY. With a certificate, put one of its names in the place of the host
+    Value: !Join ["", ["registrar doctor ", *url, " --write"]]
   SecurityGroupId:
     Description: For rules that allow further clients
     Value: !Ref SecurityGroup

@@ -95,6 +95,8 @@ def pack_template(out):
     # The way through JSON writes out the YAML aliases, which CloudFormation does not read.
     template = json.loads(json.dumps(yaml_parse((ROOT / "template.yaml").read_text())))
     template["Parameters"] = CODE_PARAMETERS | template["Parameters"]
+    # The same zips under another key give a version a new id, so the function must change too: see template.yaml.
+    template["Globals"]["Function"]["Environment"]["Variables"]["STACK_CODE"] = {"Fn::Sub": "${CodeBucket}/${CodeKeyPrefix}"}
     for logical_id, resource in template["Resources"].items():
         if resource["Type"] == "AWS::Serverless::Function":
             del resource["Metadata"]

@@ -79,6 +79,18 @@ locals {
     local.by_iam && var.ui ? [merge(local.every_call, { Effect = "Allow", Resource = local.page_calls })] : [],
   )
 
+  policy = { Version = "2012-10-17", Statement = local.resource_policy }
+
+  # API keys travel here, and the default policy accepts TLS 1.0. Other partitions do not offer it, and have other policies.
+  tls = contains(["aws", "aws-cn"], data.aws_partition.this.partition) ? {
+    x-amazon-apigateway-security-policy      = "SecurityPolicy_TLS13_1_2_2021_06"
+    x-amazon-apigateway-endpoint-access-mode = "BASIC"
+  } : {}
+  # A new body overwrites the settings of the API. Without the endpoints in it, their host names would vanish for a while.
+  servers = local.is_private ? {
+    servers = [{ url = "/", x-amazon-apigateway-endpoint-configuration = { vpcEndpointIds = var.vpc_endpoint_ids } }]
+  } : {}
+
   signature = { type = "apiKey", name = "Authorization", "in" = "header", x-amazon-apigateway-authtype = "awsSigv4" }
   body = {
     openapi    = "3.0.1"
@@ -88,21 +100,30 @@ locals {
     # Answers may be gzip, which the gateway passes on unchanged only for a binary type.
     x-amazon-apigateway-binary-media-types = ["*/*"]
     x-amazon-apigateway-gateway-responses  = local.gateway_responses
-    x-amazon-apigateway-policy             = { Version = "2012-10-17", Statement = local.resource_policy }
+    x-amazon-apigateway-policy             = local.policy
   }
 }
 
 resource "aws_api_gateway_rest_api" "this" {
   name = var.name
-  body = jsonencode(local.body)
+  body = jsonencode(merge(local.body, local.tls, local.servers))
 
   endpoint_configuration {
     types            = [local.endpoint_type]
     vpc_endpoint_ids = local.is_private ? var.vpc_endpoint_ids : null
+    ip_address_type  = local.is_private ? "dualstack" : "ipv4"
   }
 }
 
+# After it has sent a new body, a provider below 6.48 puts the previous policy back. This resource then sets the right one.
+resource "aws_api_gateway_rest_api_policy" "this" {
+  rest_api_id = aws_api_gateway_rest_api.this.id
+  # The gateway stores whole ARNs, so the short form would be a change in every plan.
+  policy = replace(jsonencode(local.policy), "execute-api:/", "${aws_api_gateway_rest_api.this.execution_arn}/")
+}
+
 resource "aws_api_gateway_deployment" "this" {
+  depends_on  = [aws_api_gateway_rest_api_policy.this]
   rest_api_id = aws_api_gateway_rest_api.this.id
   # Routes and resource policy reach callers only with a new deployment.
   triggers = { body = sha256(aws_api_gateway_rest_api.this.body) }

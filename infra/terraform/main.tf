@@ -40,6 +40,13 @@ resource "aws_dynamodb_table" "this" {
     attribute_name = "expires"
     enabled        = true
   }
+  dynamic "on_demand_throughput" {
+    for_each = length(var.max_units) > 0 ? [var.max_units] : []
+    content {
+      max_read_request_units  = lookup(on_demand_throughput.value, "read", -1)
+      max_write_request_units = lookup(on_demand_throughput.value, "write", -1)
+    }
+  }
   point_in_time_recovery {
     enabled = true
   }

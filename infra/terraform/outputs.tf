@@ -22,6 +22,16 @@ output "table_name" {
   value       = local.table_name
 }
 
+output "first_key_command" {
+  description = "Run this next. It prints the first API key."
+  value       = "registrar keys create --table ${local.table_name} --region ${local.region} --principal admin --role administrator"
+}
+
+output "doctor_command" {
+  description = "Then run this, with the key in REGISTRAR_API_KEY. It checks the deployment."
+  value       = "registrar doctor ${local.url} --write"
+}
+
 output "api_id" {
   description = "For a custom domain."
   value       = aws_api_gateway_rest_api.this.id

@@ -226,6 +226,20 @@ variable "existing_table" {
   }
 }
 
+variable "max_units" {
+  description = "Request units per second above which DynamoDB throttles the module's own table, such as { read = 1000 }. -1 removes a cap."
+  type        = map(number)
+  default     = {}
+  validation {
+    condition     = alltrue([for kind, units in var.max_units : contains(["read", "write"], kind) && (units >= 1 || units == -1)])
+    error_message = "The keys are read and write, and a value is at least 1, or -1 for no cap."
+  }
+  validation {
+    condition     = length(var.max_units) == 0 || var.existing_table == ""
+    error_message = "The module does not change an existing_table. Use update-table."
+  }
+}
+
 variable "id_range" {
   description = "Ids that new schemas get, as FIRST-LAST. Empty for all."
   type        = string

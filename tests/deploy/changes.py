@@ -1,5 +1,7 @@
 """A changed parameter reaches callers. An API is deployed again, and a function published, only under a new logical id."""
 import functools
+import json
+import re
 
 from deploy.stack import (APIS, CERTIFICATE, KEYS, OWN_AUTHORIZER, POOL, SECRET, TOPIC, TRUST_STORE, UI, VARIANTS, Refused, Stack, on, same,
                           transformed)
@@ -14,7 +16,7 @@ OTHER = {
     "UserPoolArn": POOL["UserPoolArn"] + "2", "UserPoolScopes": "registry/read", "AuthorizerArn": OWN_AUTHORIZER["AuthorizerArn"] + "2",
     "Grants": '{"*":["viewer"]}', "Issuers": "[]", "SecretArns": SECRET, "AccessCacheSeconds": 5, "AuditDays": 0, "AuditLogGroup": "audit",
     "KekKmsKeyArns": KEYS["KmsKeyArn"] + "3", "UiUrl": "https://a.example/ui", "UiDashboardUrl": "https://b.example/",
-    "TableName": "restored",
+    "TableName": "restored", "MaxReadUnits": 900, "MaxWriteUnits": 50,
 }
 # What a parameter needs beside it.
 BESIDE = {"UserPoolArn": POOL, "UserPoolScopes": POOL, "AuthorizerArn": OWN_AUTHORIZER, "StageName": OWN_AUTHORIZER,
@@ -34,7 +36,8 @@ def updates(variant):
         try:
             pairs[name] = before, Stack(variant, **given | {name: other})
         except Refused:
-            assert (variant, name) in {("private", "AllowedCidrs"), ("replica", "ReplicaRegion"), ("replica", "AuditLogGroup")}, name
+            assert (variant, name) in {("private", "AllowedCidrs"), ("replica", "ReplicaRegion"), ("replica", "AuditLogGroup"),
+                                       ("replica", "MaxReadUnits"), ("replica", "MaxWriteUnits")}, name
     return pairs
 
 
@@ -56,6 +59,43 @@ def exactly_the_parameters_of_a_function_publish_a_version(variant):
     for name in Stack(variant, **UI).all("Function"):
         published = changing(variant, lambda stack: stack.all("Alias").get(name + "Aliaslive", {}).get("FunctionVersion"))
         same(published, changing(variant, lambda stack: stack.all("Function").get(name, {}) | {"ReservedConcurrentExecutions": None}))
+
+
+def version_ids(template):
+    return {name for name, resource in template["Resources"].items() if resource["Type"] == "AWS::Lambda::Version"}
+
+
+@on(*VARIANTS)
+def a_default_gives_the_same_version_as_its_value(variant):
+    """CloudFormation may hand the translator a parameter that was omitted, as a text, or leave the default to it."""
+    name, given = VARIANTS[variant]
+    same(version_ids(json.loads(transformed(name, **given))), version_ids(Stack(variant).transformed))
+
+
+@on("default", "function-url")
+def another_way_to_name_the_same_table_changes_the_function(variant):
+    """It gives the version a new id, and Lambda refuses a version of a function that has not changed."""
+    ways = {"default": [{}, {"ExistingTable": "own-table"}],
+            "function-url": [{"ExistingTable": "own-table"}, {"ExistingTable": "", "TableName": "own-table"}]}
+    before, after = (Stack(variant, **way).all("Function") for way in ways[variant])
+    for name in before:
+        assert json.dumps(before[name]).replace("<GlobalTable>", "own-table") != json.dumps(after[name]), name
+
+
+@on(*VARIANTS)
+def every_parameter_in_a_function_changes_it(variant):
+    """A translator that puts the value of every parameter into the id of a version then publishes none in vain."""
+    stack = Stack(variant, **UI)
+    for name in stack.all("Function"):
+        named = set(re.findall(r'(?:"Ref": "|\$\{)(\w+)', json.dumps(stack.transformed["Resources"][name]["Properties"])))
+        changes = changing(variant, lambda stack: stack.all("Function").get(name, {}) | {"ReservedConcurrentExecutions": None})
+        same(named & set(updates(variant)) - changes, set())
+
+
+@on(*VARIANTS)
+def old_versions_are_deleted(variant):
+    stack = Stack(variant, **UI)
+    same({stack.resources[name]["DeletionPolicy"] for name in stack.all("Version")}, {"Delete"})
 
 
 @on(*VARIANTS)

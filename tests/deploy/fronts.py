@@ -84,6 +84,13 @@ def the_way_around_a_custom_domain_can_be_closed(variant):
 
 
 @on(*APIS)
+def the_api_demands_tls_1_2(variant):
+    stack, wanted = Stack(variant), ["SecurityPolicy_TLS13_1_2_2021_06", "BASIC"]
+    same([stack.one("RestApi")[name] for name in ("SecurityPolicy", "EndpointAccessMode")], wanted)
+    same([stack.body["x-amazon-apigateway-" + name] for name in ("security-policy", "endpoint-access-mode")], wanted)
+
+
+@on(*APIS)
 def every_method_is_throttled(variant):
     (setting,) = Stack(variant).one("Stage")["MethodSettings"]
     same([setting[key] for key in ("ResourcePath", "HttpMethod", "ThrottlingRateLimit", "ThrottlingBurstLimit")], ["/*", "*", "500", "200"])
@@ -93,6 +100,8 @@ def every_method_is_throttled(variant):
 def table_name_is_another_name_of_existing_table(variant):
     def effects(**parameters):
         stack = Stack(variant, AlarmTopicArn=TOPIC, Ui="true", **parameters)
+        for name in stack.all("Function"):
+            del stack.variables(name)["STACK_PARAMETERS"]
         return [stack.all(kind) for kind in ("Function", "Role", "Alarm")]
 
     same(effects(ExistingTable="", TableName="first"), effects(ExistingTable="first"))

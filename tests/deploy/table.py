@@ -51,6 +51,15 @@ def an_existing_table_gets_no_second_region(variant):
     assert refuses(variant, ExistingTable="restored", ReplicaRegion="eu-west-1")
 
 
+@on("default")
+def the_throughput_of_the_own_table_can_be_capped(variant):
+    assert "OnDemandThroughput" not in str(Stack(variant).one("GlobalTable"))
+    table = Stack(variant, MaxReadUnits=900, MaxWriteUnits=50, ReplicaRegion="eu-west-1").one("GlobalTable")
+    same([replica["ReadOnDemandThroughputSettings"] for replica in table["Replicas"]], [{"MaxReadRequestUnits": "900"}] * 2)
+    same(table["WriteOnDemandThroughputSettings"], {"MaxWriteRequestUnits": "50"})
+    assert refuses(variant, MaxReadUnits=0) and refuses(variant, MaxWriteUnits=50, ExistingTable="restored")
+
+
 @on(*VARIANTS)
 def a_replica_knows_that_it_is_one_and_has_no_right_to_write(variant):
     uses(Stack(variant, ExistingTable="schemas", Replica="true"), "schemas", replica=True)

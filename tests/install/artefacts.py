@@ -45,6 +45,8 @@ def check_template(checks, out):
     built, source = json.loads(json.dumps(yaml_parse(text))), json.loads(packaged("template.yaml"))
     functions = [name for name, resource in source["Resources"].items() if resource["Type"].endswith("::Function")]
     del built["Parameters"]["CodeBucket"], built["Parameters"]["CodeKeyPrefix"]
+    checks.equal(built["Globals"]["Function"]["Environment"]["Variables"].pop("STACK_CODE"), {"Fn::Sub": "${CodeBucket}/${CodeKeyPrefix}"},
+                 "template: the same zips under another key change the functions")
     for name in functions:
         del source["Resources"][name]["Metadata"]
         del source["Resources"][name]["Properties"]["CodeUri"], built["Resources"][name]["Properties"]["CodeUri"]

@@ -1,6 +1,7 @@
 """Validates the Terraform module, applies it to a mocked provider, and compares the result with template.yaml.
 
-Then terraform_ui_key.py applies its secret to moto. `tests/run terraform` installs the programs. Arguments are for `terraform init`.
+Then terraform_ui_key.py applies its secret to moto, and in a long run terraform_fence.py applies its API.
+`tests/run terraform` installs the programs. Arguments are for `terraform init`.
 """
 import json
 import os
@@ -14,8 +15,8 @@ from pathlib import Path
 os.environ["AWS_DEFAULT_REGION"] = "us-east-1"
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from deploy.stack import KEK_KEYS, KEYS, SECRET, Stack
-from install import terraform_ui_key
-from install.terraform_parsed import as_parameter, parameter_name, routes_of, statements_of
+from install import terraform_fence, terraform_ui_key
+from install.terraform_parsed import as_parameter, environment_of, parameter_name, routes_of, statements_of
 from serve.checks import Checks
 from serve.paths import ROOT
 
@@ -35,6 +36,10 @@ REFUSED = {"allowed_cidrs": [], "access": "open", "secret_arns": ["*"], "existin
            "ui_dashboard_url": "http://b"}
 # Terraform does not validate ui_key_arn if secret_arns is invalid, so these have their own runs.
 REFUSED_UI_KEYS = {"wildcard_ui_key": {"ui_key_arn": "arn:*"}, "shared_ui_key": {"ui_key_arn": UI_KEY, "secret_arns": [UI_KEY]}}
+CAPPED = """assert {
+condition = one(aws_dynamodb_table.this[0].on_demand_throughput) == { max_read_request_units = -1, max_write_request_units = 50 }
+error_message = "The table has another cap."
+}"""
 checks = Checks()
 
 
@@ -59,6 +64,8 @@ def applied(folder):
               run_block("own_table", {"existing_table": ""}, "command = plan"),
               run_block("refused", REFUSED, "command = plan", "expect_failures = [var.%s]" % ", var.".join(REFUSED)),
               *(run_block(*run, "command = plan", "expect_failures = [var.ui_key_arn]") for run in REFUSED_UI_KEYS.items()),
+              run_block("capped", {"existing_table": "", "max_units": {"write": 50}}, "command = plan", CAPPED),
+              run_block("cap_of_another_table", {"max_units": {"write": 50}}, "command = plan", "expect_failures = [var.max_units]"),
               *(run_block(*run) for run in RUNS.items())]
     Path(folder, "all.tftest.hcl").write_text("".join(blocks))
     done = subprocess.run(["terraform", "test", "-json", "-verbose"], cwd=folder, stdout=subprocess.PIPE)
@@ -82,14 +89,15 @@ def compare(run, state):
     body = json.loads(api["body"])
     equal(routes_of(body), routes_of(stack.body), "function and authorization of each route")
     equal(*({path: item.get("parameters", []) for path, item in each["paths"].items()} for each in (body, stack.body)), "parameters")
-    for member in ("components", *("x-amazon-apigateway-" + end for end in ("policy", "gateway-responses", "binary-media-types"))):
+    extensions = ("policy", "gateway-responses", "binary-media-types", "security-policy", "endpoint-access-mode")
+    for member in ("components", *("x-amazon-apigateway-" + end for end in extensions)):
         equal(body[member], stack.body[member], member)
     equal(api["endpoint_configuration"][0]["types"], stack.one("RestApi")["EndpointConfiguration"]["Types"], "endpoint")
     equal(str(made["aws_api_gateway_method_settings.this"]["settings"][0]["throttling_rate_limit"]), stack.values["ThrottlingRate"], "rate")
     equal(sorted(values["principal"] for address, values in made.items() if address.startswith("aws_lambda_permission")),
           sorted(permission["Principal"] for permission in stack.all("Permission").values()), "who may invoke")
     for key in (name.removesuffix("Function").lower() for name in stack.all("Function")):
-        variables = with_ui_key({name: value for name, value in stack.variables(key.title() + "Function").items() if value})
+        variables = with_ui_key(environment_of(stack, key.title() + "Function"))
         equal(made['aws_lambda_function.this["%s"]' % key]["environment"][0]["variables"], variables, "environment of " + key)
         rights = {one["Sid"]: one for one in json.loads(made['aws_iam_role_policy.this["%s"]' % key]["policy"])["Statement"]}
         equal(rights.pop("WriteOwnLog")["Resource"], made['aws_cloudwatch_log_group.this["%s"]' % key]["arn"] + ":*", "log of " + key)
@@ -103,4 +111,6 @@ if __name__ == "__main__":
         for name in RUNS:
             compare(name, states[name])
         checks.run(lambda: terraform_ui_key.run(checks, Path(module), CODE))
+        if os.environ.get("REGISTRAR_LONG") == "1":
+            checks.run(lambda: terraform_fence.run(checks, Path(module), CODE))
     checks.finish("terraform")

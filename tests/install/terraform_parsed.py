@@ -6,7 +6,7 @@ import subprocess
 from deploy.stack import KEK_KEYS, KEYS, SECRET, Stack
 from serve.paths import ROOT
 
-OWN_VARIABLES = {"name", "code_bucket", "code_key_prefix", "concurrency", "ui_key_arn"}
+OWN_VARIABLES = {"name", "code_bucket", "code_key_prefix", "concurrency", "max_units", "ui_key_arn"}
 PARSE = "import hcl2, json, sys; json.dump(hcl2.load(sys.stdin), sys.stdout)"
 
 
@@ -31,6 +31,11 @@ def statements_of(stack, function):
     return {statement["Sid"]: statement for policy in policies for statement in policy["PolicyDocument"]["Statement"]}
 
 
+def environment_of(stack, function):
+    """The module publishes no versions, so it needs no STACK_PARAMETERS."""
+    return {name: value for name, value in stack.variables(function).items() if value and name != "STACK_PARAMETERS"}
+
+
 def merged(blocks):
     return {name: value for block in blocks for name, value in block.items()}
 
@@ -52,10 +57,8 @@ def check_tables(checks, local, defaults):
     routes = {(path, *method) for group in local["routes"] + local["page_routes"]
               for path in group["paths"] for method in group["methods"].items()}
     checks.equal(routes ^ {(*call, to[0]) for call, to in routes_of(stack.body).items()}, set(), "terraform: the function of each route")
-    checks.equal(local["environment"], {name: value for name, value in stack.variables("ReadFunction").items() if value},
-                 "terraform: environment")
-    checks.equal(local["environment"] | local["page_environment"],
-                 {name: value for name, value in stack.variables("UiFunction").items() if value}, "terraform: environment of the pages")
+    checks.equal(local["environment"], environment_of(stack, "ReadFunction"), "terraform: environment")
+    checks.equal(local["environment"] | local["page_environment"], environment_of(stack, "UiFunction"), "terraform: environment of the pages")
     for function, sids in local["table_rights"].items():
         sids = [*sids, *local["kek_rights"][function], "DecryptDataKeys", "ReadSecrets"]
         rights = {sid: {"Sid": sid, "Effect": "Allow"} | local["statements"][sid] for sid in sids}
