@@ -54,6 +54,8 @@ for calling in ("", "-dynamodb", "-http", "-identity", "-lambda"):
     MAY_USE["registrar" + calling].add("registrar-net")
 MAY_USE["registrar-client"] = {"registrar-api", "registrar-formats", "registrar-model", "registrar-net"}
 MAY_USE["registrar-transfer"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-http", "registrar-model"}
+MAY_USE["registrar-sources"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-model", "registrar-text"}
+MAY_USE["registrar"].add("registrar-sources")
 MAY_USE["registrar-pages"] |= {"registrar-api", "registrar-client"}
 MAY_USE["registrar"] |= {"registrar-api", "registrar-client", "registrar-transfer"}
 MAY_USE["registrar-metrics"] = set()
@@ -77,7 +79,8 @@ MAY_USE_OTHERS = {
     "registrar-content-rules": {"cel", "regex-lite", "serde_json", "stacker", "strum"},
 }
 # Crates that must not be part of the functions, tests left aside.
-NOT_IN_FUNCTIONS = {"registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-config", "clap", "toml", "aws-lc-sys"}
+NOT_IN_FUNCTIONS = {"registrar-sources", "saphyr-parser",
+                    "registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-config", "clap", "toml", "aws-lc-sys"}
 CODECS = {"registrar-codecs", "apache-avro", "prost-reflect", "jsonschema"}
 CODECS_OF_FUNCTIONS = {"registrar-read": set(), "registrar-write": set(), "registrar-codec": CODECS, "registrar-ui": CODECS}
 # Features of serde_json are global to a build, and this one would change numbers. Cedar brings `preserve_order`.

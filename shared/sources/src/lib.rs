@@ -1,0 +1,1 @@
+//! Schema files as teams keep them.
