@@ -37,7 +37,7 @@ pub(crate) struct Cli {
 enum Command {
     /// Serve the registry over HTTP or HTTPS
     Serve(serve::Serve),
-    /// Bring a table or a data folder to the layout of this version; stop all processes of registrar 0.1.0 first
+    /// Bring a table or a data folder to the layout of this version; replace or stop all processes of earlier releases first
     ///
     /// It can be stopped at any moment, and goes on when it is run again. `serve` does this by itself for a data folder.
     Upgrade(upgrade::Upgrade),

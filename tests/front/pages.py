@@ -134,8 +134,8 @@ def the_role_denies_the_items_of_a_key_and_nothing_that_a_sign_in_writes(variant
         key = registry.admin_key
         before = items(registry)
         writable = {item["pk"]["S"] for item in before if not may_not_write(registry.stack, item["pk"]["S"])}
-        # The layout, the counts, the settings and the audit event.
-        same({partition.split("/")[0] for partition in writable}, {"META", "CNT", "CFG", "EV", "."})
+        # The layout, the counts, the settings, the epochs and the audit event.
+        same({partition.split("/")[0] for partition in writable}, {"META", "CNT", "CFG", "EPO", "EV", "."})
         visitor = Visitor(registry.ui_url)
         visitor.sign_in(key)
         assert sees_subjects(visitor)

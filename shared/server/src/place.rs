@@ -85,7 +85,7 @@ impl DataPlace {
         opened.is_read_only |= is_replica;
         // No other process has the folder. A table may still be used by an older version.
         let checked = if matches!(self, Self::Folder(_)) && !opened.is_read_only {
-            upgrade::if_outdated(&opened.store).await.map(drop)
+            upgrade::if_outdated(&opened.store).await
         } else {
             opened.store.check_layout(!is_replica).await
         };
@@ -103,7 +103,7 @@ impl DataPlace {
             && let Err(error) = upgrade::heal_folder(&store, settings.registry.search).await
         {
             // A full disk or one damaged item must not keep the schemas from being served.
-            tracing::warn!(%error, "the counts or search hints stay incomplete until the next start");
+            tracing::warn!(%error, "the layout, counts or search hints stay as they are until the next start");
         }
         Ok(Opened { store, ..opened })
     }

@@ -18,7 +18,8 @@ pub async fn upgrade(place: &DataPlace, report: impl Fn(&str)) -> Result<(), Str
     }
     let store = place.connect(0).await?.store;
     let failed = |error| format!("{place}: {error}");
-    let when = if if_outdated(&store).await.map_err(failed)? { "now" } else { "already" };
+    if_outdated(&store).await.map_err(failed)?;
+    let when = if store.switch_layout().await.map_err(failed)? { "now" } else { "already" };
     let cleared = store.clear_intents(INTENT_LIFETIME).await.map_err(failed)?;
     report(&format!("{place} has layout {LAYOUT} {when}; {cleared} abandoned intents cleared"));
     let hints = store.complete_hints(hint_of).await.map_err(failed)?;
@@ -33,7 +34,7 @@ pub async fn upgrade(place: &DataPlace, report: impl Fn(&str)) -> Result<(), Str
     Ok(())
 }
 
-/// Rebuilds what a folder lacks after an upgrade, or after another program has written to it, and ends the permanent deletes that a
+/// Gives a folder the current layout, rebuilds what it lacks after an upgrade, or after another program has written to it, and ends the permanent deletes that a
 /// crash has cut off. Otherwise it reads a few items.
 pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), String> {
     rebuild_folder(store, searches).await.map_err(|error| error.to_string())?;
@@ -41,6 +42,9 @@ pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), Str
 }
 
 async fn rebuild_folder(store: &Store, searches: bool) -> Result<(), StoreError> {
+    if store.switch_layout().await? {
+        tracing::info!("the data have layout {LAYOUT} now, which earlier releases cannot open");
+    }
     if needs_recount(store).await? {
         tracing::info!("counting subjects, versions and schemas");
         recount_folder(store).await?;
@@ -72,12 +76,12 @@ async fn needs_recount(store: &Store) -> Result<bool, StoreError> {
     Ok(store.census().await?.needs_recount)
 }
 
-/// Returns whether there was something to upgrade.
-pub(crate) async fn if_outdated(store: &Store) -> Result<bool, StoreError> {
-    if store.layout(true).await? == Layout::Current {
-        return Ok(false);
+/// Brings data of layout 1 to a layout that this version can use.
+pub(crate) async fn if_outdated(store: &Store) -> Result<(), StoreError> {
+    if store.layout(true).await? != Layout::Outdated {
+        return Ok(());
     }
-    tracing::info!("upgrading the data to layout {LAYOUT}");
+    tracing::info!("upgrading the data from layout 1");
     let mut items = 0;
     let progress = |more| {
         items += more;
@@ -85,6 +89,5 @@ pub(crate) async fn if_outdated(store: &Store) -> Result<bool, StoreError> {
             tracing::info!(items, "still upgrading");
         }
     };
-    store.upgrade(PART, progress).await?;
-    Ok(true)
+    store.upgrade(PART, progress).await
 }

@@ -14,6 +14,7 @@ mod content_rules;
 mod contexts;
 mod drafts;
 mod error;
+mod kept;
 mod key_registry;
 mod keyring;
 mod layout;

@@ -42,6 +42,8 @@ pub(crate) struct Shared {
     pub(crate) configs: Arc<Configs>,
     /// Whether a commit has changed the census since that was last asked.
     pub(crate) has_counted: Arc<AtomicBool>,
+    /// Whether the table had layout 2 when that was last read. A commit checks it, so a wrong guess only costs an attempt.
+    pub(crate) saw_previous_layout: Arc<AtomicBool>,
     pub(crate) exact_hash: Option<fn(&SchemaContent) -> Sha256Hash>,
     pins_per_commit: usize,
     pub(crate) dropped: BTreeSet<ProtocolGuard>,
@@ -64,6 +66,7 @@ impl Store {
                 bodies,
                 configs,
                 has_counted: Arc::default(),
+                saw_previous_layout: Arc::default(),
                 exact_hash,
                 pins_per_commit,
                 dropped,

@@ -75,7 +75,7 @@ impl SubjectState {
 
     /// False if no process has written the layout yet.
     pub(crate) fn has_layout(&self) -> bool {
-        self.shared.has_layout
+        self.shared.layout.is_some()
     }
 
     /// The content rules of the registry.

@@ -19,8 +19,8 @@ use registrar_store::{
 
 /// Most actions of a registration, besides those for replaced versions and for references with version −1.
 const OTHER_ACTIONS: usize = 23;
-/// An import may also close 16 shares, and remove a schema with its chunks and its search hint.
-const OTHER_ACTIONS_OF_IMPORT: usize = 54;
+/// An import may also close 16 shares, and remove a schema with its chunks and its search hint, and raise an epoch.
+const OTHER_ACTIONS_OF_IMPORT: usize = 55;
 
 impl Registry {
     /// Writes the version and answers its id.

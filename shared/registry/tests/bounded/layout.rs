@@ -5,6 +5,7 @@ use registrar_harness::{InMemory, Point, TestTable, instant_runtime};
 use registrar_model::Update;
 use registrar_registry::{Registry, RegistryError, Settings};
 use registrar_store::table::{Operation, Value};
+use registrar_store::{Layout, Store};
 
 use crate::{assert_in_order, post};
 
@@ -31,9 +32,9 @@ async fn every_plan(registry: &Registry) -> Result<(), RegistryError> {
 }
 
 /// The first step of a later upgrade.
-async fn begin_layout_3(at: &InMemory) {
+async fn begin_layout_4(at: &InMemory) {
     for ((pk, _), item) in at.audit.items().await.iter().filter(|(_, item)| item.get("layout").is_some()) {
-        assert!(at.put_item(pk, &item.with("layout", Some(Value::Number(3)))).await);
+        assert!(at.put_item(pk, &item.with("layout", Some(Value::Number(4)))).await);
     }
 }
 
@@ -46,14 +47,55 @@ async fn no_plan_commits_after_an_upgrade(table: TestTable) {
         let (old, mut stop) = (process(&at), at.faults.stop_at_nth(Operation::Commit, n, Point::Before));
         let upgrade = async {
             stop.reached().await;
-            begin_layout_3(&at).await;
+            begin_layout_4(&at).await;
             let items = at.audit.items().await;
             stop.release();
             items
         };
         let (answer, upgraded) = tokio::join!(Box::pin(every_plan(&old)), upgrade);
-        assert!(format!("{answer:?}").contains("the data have layout 3"), "transaction {n}: {answer:?}");
+        assert!(format!("{answer:?}").contains("the data have layout 4"), "transaction {n}: {answer:?}");
         assert_eq!(at.audit.items().await, upgraded, "transaction {n}");
+    }
+}
+
+async fn of_layout_2(table: TestTable) -> InMemory {
+    let at = table.not_made(instant_runtime(1));
+    at.store.create_table().await.unwrap();
+    at.store.create_previous_layout().await.unwrap();
+    at.meter.take();
+    at.faults.reset();
+    at
+}
+
+async fn epochs(at: &InMemory) -> usize {
+    at.audit.items().await.keys().filter(|(pk, _)| pk.starts_with("EPO/")).count()
+}
+
+async fn layout_2_stays_as_earlier_releases_know_it(table: TestTable) {
+    let at = of_layout_2(table).await;
+    Box::pin(every_plan(&at.registry)).await.unwrap();
+    assert_eq!((at.store.layout(false).await, epochs(&at).await), (Ok(Layout::Previous), 0));
+    let items = at.audit.items().await;
+    assert!(items.values().filter_map(|item| item.get("layout")).all(|layout| layout == Value::Number(2)));
+}
+
+async fn every_plan_goes_on_through_the_switch(table: TestTable) {
+    let at = of_layout_2(table).await;
+    Box::pin(every_plan(&at.registry)).await.unwrap();
+    for n in 1..=at.meter.take().calls[&Operation::Commit] {
+        let at = of_layout_2(table).await;
+        let mut stop = at.faults.stop_at_nth(Operation::Commit, n, Point::Before);
+        let switch = async {
+            stop.reached().await;
+            let other = Store::new(at.table(), instant_runtime(2));
+            assert_eq!((other.switch_layout().await, other.switch_layout().await), (Ok(true), Ok(false)));
+            stop.release();
+        };
+        let (answer, ()) = tokio::join!(Box::pin(every_plan(&at.registry)), switch);
+        assert!(answer.is_ok(), "transaction {n}: {answer:?}");
+        assert_eq!(epochs(&at).await, 16);
+        let found = at.store.verify().await.unwrap();
+        assert_eq!((found.violations, found.unfinished), (Vec::new(), Vec::new()), "transaction {n}");
     }
 }
 
@@ -72,5 +114,7 @@ async fn the_first_write_makes_the_layout_if_no_start_has(table: TestTable) {
 
 registrar_harness::over_every_table!(
     no_plan_commits_after_an_upgrade,
+    layout_2_stays_as_earlier_releases_know_it,
+    every_plan_goes_on_through_the_switch,
     the_first_write_makes_the_layout_if_no_start_has
 );

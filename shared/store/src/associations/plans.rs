@@ -2,6 +2,7 @@
 
 use super::codec::encode_resource;
 use super::item::{BODY, ResourceItem};
+use crate::kept::epochs::Raise;
 use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan};
@@ -38,6 +39,9 @@ pub struct AssociatedSubject<'a> {
 /// The transaction: the resource wherever it is found, and the head of every subject concerned.
 pub fn change_associations(change: &AssociationChange<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::Associate);
+    if change.subjects.iter().any(|subject| subject.goes) {
+        plan.raise = Raise::Subjects;
+    }
     write_resource(&mut plan, change);
     write_associations(&mut plan, change);
     for subject in change.subjects {

@@ -9,9 +9,12 @@ use crate::table::attributes::{Attributes, number};
 use crate::table::{Change, Item, Outcome, Test, Value, Write};
 use crate::{Store, StoreError, census};
 use registrar_model::ContextName;
+use std::sync::atomic::Ordering;
 
-/// The layout that this version reads and writes.
-pub const LAYOUT: u64 = 2;
+/// The layout that this version gives a new table.
+pub const LAYOUT: u64 = 3;
+/// The layout that it shares with earlier releases.
+const PREVIOUS: u64 = 2;
 pub(crate) const NUMBER: &str = "layout";
 /// How many parts of the table an upgrade has done; absent once it has ended.
 pub(crate) const UPGRADED: &str = "up";
@@ -21,8 +24,29 @@ pub(crate) const UPGRADED: &str = "up";
 pub enum Layout {
     /// It has the layout of this version, or is empty.
     Current,
+    /// It has layout 2, so processes of earlier releases may write to it. It has no epochs, and no answers are kept.
+    Previous,
     /// It has layout 1, or its upgrade has not ended.
     Outdated,
+}
+
+impl Layout {
+    fn number(self) -> Value<'static> {
+        number(match self {
+            Self::Current => LAYOUT,
+            Self::Previous => PREVIOUS,
+            Self::Outdated => 1,
+        })
+    }
+
+    pub(crate) fn attribute(self) -> (&'static str, Value<'static>) {
+        (NUMBER, self.number())
+    }
+
+    /// The condition on a guard item.
+    pub(crate) fn test(self) -> Test {
+        Test::Is(NUMBER, self.number())
+    }
 }
 
 impl Store {
@@ -36,9 +60,9 @@ impl Store {
     /// layout yet; with `write_if_absent` it gets one.
     pub async fn check_layout(&self, write_if_absent: bool) -> Result<(), StoreError> {
         match self.layout(write_if_absent).await? {
-            Layout::Current => Ok(()),
+            Layout::Current | Layout::Previous => Ok(()),
             Layout::Outdated => Err(StoreError::Broken(format!(
-                "the data have layout 1, or their upgrade has not ended; this version of registrar reads layout {LAYOUT}: \
+                "the data have layout 1, or their upgrade has not ended; this version of registrar reads layouts {PREVIOUS} and {LAYOUT}: \
                  stop all processes of registrar 0.1.0, then run `registrar upgrade`"
             ))),
         }
@@ -46,11 +70,28 @@ impl Store {
 
     /// As [`Store::check_layout`], but a table that can be upgraded is no error.
     pub async fn layout(&self, write_if_absent: bool) -> Result<Layout, StoreError> {
+        let layout = self.read_layout(write_if_absent).await?;
+        self.shared.saw_previous_layout.store(layout == Layout::Previous, Ordering::Relaxed);
+        Ok(layout)
+    }
+
+    /// The layout that this process has read last.
+    pub(crate) fn last_layout(&self) -> Layout {
+        if self.shared.saw_previous_layout.load(Ordering::Relaxed) { Layout::Previous } else { Layout::Current }
+    }
+
+    /// Gives an empty table layout 2, as an earlier release does. Only for tests.
+    pub async fn create_previous_layout(&self) -> Result<(), StoreError> {
+        self.send_writes(first_items(Layout::Previous)).await?;
+        self.check_layout(false).await
+    }
+
+    async fn read_layout(&self, write_if_absent: bool) -> Result<Layout, StoreError> {
         if let Some(item) = self.get(&Key::Layout).await? {
             return decode(&item);
         }
-        if !write_if_absent || (self.is_unused().await? && self.send_writes(first_items()).await? == Outcome::Committed)
-        {
+        let first = || [first_items(Layout::Current), self.new_epochs(0..COPIES)].concat();
+        if !write_if_absent || (self.is_unused().await? && self.send_writes(first()).await? == Outcome::Committed) {
             return Ok(Layout::Current);
         }
         // Another process was first. Or a function of 0.1.0 has written data although it could not write the layout at its start.
@@ -63,12 +104,12 @@ impl Store {
     }
 }
 
-fn first_items() -> Vec<Write> {
+fn first_items(layout: Layout) -> Vec<Write> {
     let absent = |key: Key, change| Write { address: key.address(), change, tests: vec![Test::Absent] };
-    let layout = absent(Key::Layout, Change::Put(vec![attribute(), coverage::complete()]));
+    let item = absent(Key::Layout, Change::Put(vec![layout.attribute(), coverage::complete()]));
     guard_items()
-        .map(|key| absent(key, Change::Put(vec![attribute()])))
-        .chain([layout, absent(Key::CensusBase, census::first_base())])
+        .map(|key| absent(key, Change::Put(vec![layout.attribute()])))
+        .chain([item, absent(Key::CensusBase, census::first_base())])
         .collect()
 }
 
@@ -77,32 +118,32 @@ pub(crate) fn guard_items() -> impl Iterator<Item = Key> {
     (0..COPIES).map(|copy| Key::Settings(Scope::Shared, copy))
 }
 
-pub(crate) fn attribute() -> (&'static str, Value<'static>) {
-    (NUMBER, number(LAYOUT))
+/// The condition that the layout item names no later layout.
+pub(crate) fn is_known() -> Test {
+    Test::Below(NUMBER, LAYOUT + 1)
 }
 
-/// The condition on a guard item.
-pub(crate) fn test() -> Test {
-    Test::Is(NUMBER, number(LAYOUT))
-}
-
-/// Whether a guard item has the layout number. Another number is an error.
-pub(crate) fn is_in_guard(item: &Attributes<'_>) -> Result<bool, StoreError> {
+/// The layout that a guard item names. One that this version cannot use is an error.
+pub(crate) fn in_guard(item: &Attributes<'_>) -> Result<Option<Layout>, StoreError> {
     match item.optional_number(NUMBER)? {
-        None => Ok(false),
-        Some(LAYOUT) => Ok(true),
+        None => Ok(None),
+        Some(LAYOUT) => Ok(Some(Layout::Current)),
+        Some(PREVIOUS) => Ok(Some(Layout::Previous)),
         Some(found) => Err(unknown(found)),
     }
 }
 
 pub(crate) fn decode(item: &Item) -> Result<Layout, StoreError> {
     match Attributes::of(item).number(NUMBER)? {
-        LAYOUT if item.get(UPGRADED).is_none() => Ok(Layout::Current),
-        1 | LAYOUT => Ok(Layout::Outdated),
+        LAYOUT => Ok(Layout::Current),
+        PREVIOUS if item.get(UPGRADED).is_none() => Ok(Layout::Previous),
+        1 | PREVIOUS => Ok(Layout::Outdated),
         found => Err(unknown(found)),
     }
 }
 
 fn unknown(found: u64) -> StoreError {
-    StoreError::Broken(format!("the data have layout {found}, this version of registrar reads layout {LAYOUT}"))
+    StoreError::Broken(format!(
+        "the data have layout {found}, this version of registrar reads layouts {PREVIOUS} and {LAYOUT}"
+    ))
 }

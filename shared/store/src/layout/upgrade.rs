@@ -1,13 +1,14 @@
-//! The upgrade of a table from layout 1 (`docs/internals/storage.md`, "Layouts").
+//! The upgrades of a table (`docs/internals/storage.md`, "Layouts").
 //!
-//! It scans the table part by part. The layout item says how far it has come, and each change of an item may be repeated, so
+//! That from layout 1 scans the table part by part. The layout item says how far it has come, and each change of an item may be repeated, so
 //! it can be stopped at any moment and started again.
 
-use super::{Layout, NUMBER, UPGRADED};
+use super::{LAYOUT, Layout, NUMBER, PREVIOUS, UPGRADED};
 use crate::protocol::key::Key;
+use crate::settings::item::HELD_UNTIL;
 use crate::table::attributes::{Attributes, number, text};
 use crate::table::{Address, Change, Edit, Item, Outcome, Test, Write, limits};
-use crate::{Store, StoreError, layout};
+use crate::{COPIES, Store, StoreError, layout};
 
 /// The address after which the scan goes on.
 const AFTER_PK: &str = "ap";
@@ -16,7 +17,26 @@ const AFTER_SK: &str = "ak";
 const GROUP_BYTES: usize = 1 << 20;
 
 impl Store {
-    /// Brings the table to the current layout, `part` items at a time. `progress` gets the number of items that each part had.
+    /// Brings a table of layout 2 to layout 3 in one transaction, after which no process of an earlier release can commit. Processes
+    /// of this version go on. Returns whether the table had layout 2.
+    pub async fn switch_layout(&self) -> Result<bool, StoreError> {
+        if self.layout(true).await? != Layout::Previous {
+            return Ok(false);
+        }
+        let change = Change::Update(vec![Edit::Set(NUMBER, number(LAYOUT)), Edit::Remove(HELD_UNTIL)]);
+        let switch =
+            |key: Key| Write { address: key.address(), change: change.clone(), tests: vec![Layout::Previous.test()] };
+        let writes = layout::guard_items().chain([Key::Layout]).map(switch).chain(self.new_epochs(0..COPIES));
+        self.send_to_all_guards(writes.collect()).await?;
+        // Another upgrade may have been first, and its transaction may be visible in part.
+        let mut budget = self.retry_budget();
+        while self.layout(false).await? != Layout::Current {
+            budget.conflict("switch the layout").await?;
+        }
+        Ok(true)
+    }
+
+    /// Brings a table of layout 1 to layout 2, `part` items at a time. `progress` gets the number of items that each part had.
     /// No process of registrar 0.1.0 may use the table. Several upgrades at a time do no harm.
     ///
     /// # Errors
@@ -24,7 +44,7 @@ impl Store {
     pub async fn upgrade(&self, part: usize, mut progress: impl FnMut(usize)) -> Result<(), StoreError> {
         loop {
             match self.get(&Key::Layout).await? {
-                Some(item) if layout::decode(&item)? == Layout::Current => return Ok(()),
+                Some(item) if layout::decode(&item)? != Layout::Outdated => return Ok(()),
                 Some(item) if item.get(UPGRADED).is_some() => progress(self.upgrade_part(&item, part).await?),
                 _ => self.begin_upgrade().await?,
             }
@@ -33,9 +53,9 @@ impl Store {
 
     /// From here on no version starts on the table, and no plan commits: the guard items have a number that none reads.
     async fn begin_upgrade(&self) -> Result<(), StoreError> {
-        let begun = Change::Put(vec![layout::attribute(), (UPGRADED, number(0))]);
+        let begun = Change::Put(vec![Layout::Previous.attribute(), (UPGRADED, number(0))]);
         let mut writes = number_guards(0);
-        writes.push(layout_item(begun, Test::NotReached(NUMBER, layout::LAYOUT)));
+        writes.push(layout_item(begun, Test::NotReached(NUMBER, PREVIOUS)));
         self.send_writes(writes).await.map(drop)
     }
 
@@ -54,12 +74,12 @@ impl Store {
                 return Ok(0);
             }
         }
-        let (mut state, mut writes) = (vec![layout::attribute()], Vec::new());
+        let (mut state, mut writes) = (vec![Layout::Previous.attribute()], Vec::new());
         match scanned.next {
             Some(Address { pk, sk }) => {
                 state.extend([(UPGRADED, number(done + 1)), (AFTER_PK, text(pk)), (AFTER_SK, text(sk))]);
             }
-            None => writes = number_guards(layout::LAYOUT),
+            None => writes = number_guards(PREVIOUS),
         }
         writes.push(still_here(Change::Put(state)));
         self.send_writes(writes).await?;

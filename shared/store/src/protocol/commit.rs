@@ -4,10 +4,11 @@ use super::guards::{PlanName, ProtocolGuard, ProtocolStep};
 use super::key::{Key, Scope};
 use super::plan::{Action, Guard, Plan};
 use super::retry_budget::NoAnswer;
+use crate::kept::epochs::Raise;
 use crate::table::attributes::number;
 use crate::table::{Change, Fault, Outcome, Transaction, Write, limits};
 use crate::versions::row::WRITTEN;
-use crate::{AuditEvent, COPIES, Store, StoreError, layout};
+use crate::{AuditEvent, COPIES, Layout, Store, StoreError};
 use std::sync::Arc;
 
 /// A transaction, and what its earlier sends have shown.
@@ -17,6 +18,8 @@ struct Sending {
     decisive: Vec<bool>,
     /// The scope whose settings the transaction changes.
     scope: Option<Scope>,
+    /// The first of the writes that any writer of a subject may conflict with, if the transaction has all 16 of a kind.
+    everywhere_from: Option<usize>,
     conflicts: u32,
     /// Whether a send may have taken effect.
     is_undecided: bool,
@@ -53,17 +56,25 @@ impl Store {
         Ok(outcome)
     }
 
-    /// Sends a plan under the condition that the table has the layout of this program.
+    /// Sends a plan under the condition that the table has the layout that the plan was made for.
     pub(crate) async fn send_plan(&self, plan: Plan) -> Result<Outcome, StoreError> {
-        let Plan { name, mut actions, has_layout, held_until, .. } = plan;
+        let Plan { name, mut actions, layout: read, raise, held_until, .. } = plan;
+        let layout = read.unwrap_or_else(|| self.last_layout());
         let guard = self.guard_in(&mut actions);
         let decisive = actions.iter().map(is_decisive).collect();
         let scope = actions.iter().find_map(changed_scope);
-        let mut writes: Vec<Write> = actions.into_iter().map(|action| self.write(name, action)).collect();
-        writes[guard].tests.push(layout::test());
+        let raises = if layout == Layout::Current { self.raises(raise, &actions) } else { Vec::new() };
+        let everywhere_from = (raise == Raise::All).then_some(actions.len());
+        for action in &mut actions {
+            if let (Key::Settings(Scope::Shared, _), Change::Put(item)) = (&action.key, &mut action.change) {
+                item.push(layout.attribute());
+            }
+        }
+        let mut writes: Vec<Write> = actions.into_iter().map(|action| self.write(name, action)).chain(raises).collect();
+        writes[guard].tests.push(layout.test());
         self.yield_until(held_until).await;
-        let outcome = self.send(Sending { decisive, scope, ..self.sending(writes)? }).await?;
-        if outcome == Outcome::Overtaken && !has_layout {
+        let outcome = self.send(Sending { decisive, scope, everywhere_from, ..self.sending(writes)? }).await?;
+        if outcome == Outcome::Overtaken && read.is_none() {
             // The next attempt would not notice another layout by its own reads.
             Box::pin(self.check_layout(true)).await?;
         }
@@ -73,6 +84,11 @@ impl Store {
     /// Sends writes that make or change the layout.
     pub(crate) async fn send_writes(&self, writes: Vec<Write>) -> Result<Outcome, StoreError> {
         self.send(self.sending(writes)?).await
+    }
+
+    /// The same for writes to all guard items, to which other writers yield.
+    pub(crate) async fn send_to_all_guards(&self, writes: Vec<Write>) -> Result<Outcome, StoreError> {
+        self.send(Sending { everywhere_from: Some(0), ..self.sending(writes)? }).await
     }
 
     /// The position of a guard item among the actions. A plan that consults no settings gets a check of any copy.
@@ -87,7 +103,14 @@ impl Store {
     fn sending(&self, writes: Vec<Write>) -> Result<Sending, StoreError> {
         limits::check_writes(&writes)?;
         let transaction = Arc::new(Transaction { writes, token: self.runtime().token() });
-        Ok(Sending { transaction, decisive: Vec::new(), scope: None, conflicts: 0, is_undecided: false })
+        Ok(Sending {
+            transaction,
+            decisive: Vec::new(),
+            scope: None,
+            everywhere_from: None,
+            conflicts: 0,
+            is_undecided: false,
+        })
     }
 
     async fn send(&self, sending: Sending) -> Result<Outcome, StoreError> {
@@ -115,6 +138,10 @@ impl Store {
         sending.conflicts += 1;
         if let Some(scope) = sending.scope.as_ref().filter(|_| sending.conflicts > 1) {
             Box::pin(self.hold(scope)).await;
+        }
+        let meets_any_writer = sending.everywhere_from.is_some_and(|first| busy.iter().any(|&at| at >= first));
+        if meets_any_writer && sending.conflicts > 1 && sending.scope != Some(Scope::Shared) {
+            Box::pin(self.hold(&Scope::Shared)).await;
         }
         answer
     }

@@ -12,6 +12,7 @@ use crate::audit::key::{event_sk, events_copied_pk, events_pk};
 use crate::census::key::{BASE_SK, census_pk, census_sk};
 use crate::contexts::key::CONTEXTS_PK;
 use crate::drafts::key::{DRAFTS, draft_sk};
+use crate::kept::epochs::answer_epoch_pk;
 use crate::key_registry::key::{KEKS_PK, dek_sk, deks_pk};
 use crate::references::intent::IntentId;
 use crate::references::key::{intent_pk, pin_sk};
@@ -122,6 +123,8 @@ pub enum Key {
     Policy,
     /// One copy of the policy's epoch.
     Epoch(u8),
+    /// The epoch of the answers about the subjects of one copy ([`Scope::copy_for`]).
+    AnswerEpoch(u8),
     /// An audit event beside its subject.
     Event(Subject, EventId),
     /// The same event among those of all subjects.
@@ -181,6 +184,7 @@ impl Key {
             Self::KeyUse(_) => KEY_USES_PK.to_owned(),
             Self::Policy => POLICY_PK.to_owned(),
             Self::Epoch(copy) => epoch_pk(*copy),
+            Self::AnswerEpoch(shard) => answer_epoch_pk(*shard),
             Self::EventByTime(id) => events_pk(id.shard()),
             Self::EventsCopied(sink) => events_copied_pk(sink),
             Self::Census(counter) => census_pk(counter % SHARDS),
@@ -232,6 +236,7 @@ impl Key {
             Self::KeyCopy(..)
             | Self::Policy
             | Self::Epoch(_)
+            | Self::AnswerEpoch(_)
             | Self::EventsCopied(_)
             | Self::Settings(..)
             | Self::Schema(..)

@@ -2,9 +2,10 @@
 
 use super::guards::PlanName;
 use super::key::Key;
+use crate::kept::epochs::Raise;
 use crate::references::intent::Intent;
 use crate::table::{Change, Test};
-use crate::{Counts, Effect, StoreError};
+use crate::{Counts, Effect, Layout, StoreError};
 
 /// One transaction. At most one action an item, as DynamoDB demands.
 #[derive(Clone, Debug)]
@@ -17,8 +18,10 @@ pub struct Plan {
     pub effects: Vec<Effect>,
     /// The closed intents that it writes, which are to be cleared after the commit.
     pub(crate) released: Vec<Intent>,
-    /// Whether a guard item with the layout number was read for it.
-    pub(crate) has_layout: bool,
+    /// The layout in a guard item that was read for it.
+    pub(crate) layout: Option<Layout>,
+    /// The epochs that it raises.
+    pub(crate) raise: Raise,
     /// Until when the settings that it checks are held, in milliseconds since the epoch.
     pub(crate) held_until: u64,
     /// How it changes the census.
@@ -124,7 +127,8 @@ impl Plan {
             actions: Vec::new(),
             effects: Vec::new(),
             released: Vec::new(),
-            has_layout: false,
+            layout: None,
+            raise: name.raises(),
             held_until: 0,
             counts: Counts::default(),
         }

@@ -34,7 +34,7 @@ impl Store {
         if self.enabled(ProtocolStep::SearchHint)
             && self.get(&Key::Layout).await?.is_some_and(|item| item.get(COVERAGE) != Some(text(INCOMPLETE)))
         {
-            self.set_coverage(text(INCOMPLETE), layout::test()).await?;
+            self.set_coverage(text(INCOMPLETE), layout::is_known()).await?;
         }
         Ok(())
     }
@@ -43,7 +43,7 @@ impl Store {
     /// of them leaves out a hint meanwhile, the hints still count as incomplete afterwards.
     pub async fn complete_hints(&self, hint_of: HintMaker) -> Result<usize, StoreError> {
         let repair = number(self.runtime().entropy.next());
-        self.for_step().set_coverage(repair.clone(), layout::test()).await?;
+        self.for_step().set_coverage(repair.clone(), layout::is_known()).await?;
         let mut finder = GapFinder::default();
         self.scan_each(|address, _| {
             finder.note(&(address.pk, address.sk));

@@ -8,7 +8,7 @@ use crate::protocol::key::Scope;
 use crate::subjects::head::{APART, CONFIG, MODE, REVISION, decode_mode};
 use crate::table::Item;
 use crate::table::attributes::Attributes;
-use crate::{StoreError, layout};
+use crate::{Layout, StoreError, layout};
 use registrar_model::{Config, Mode};
 
 pub(crate) const GLOBAL_CONFIG: &str = "gc";
@@ -37,8 +37,8 @@ pub struct SettingsItem {
     pub content_rules: PackedRules,
     /// Whether the configurations lie in an item of their own.
     pub(crate) config_apart: bool,
-    /// Whether it has the layout number, as the guard items of the shared scope do from the first start on.
-    pub has_layout: bool,
+    /// The layout of the table, which the guard items of the shared scope name from the first start on.
+    pub layout: Option<Layout>,
     /// Until when, in milliseconds since the epoch, writers are asked to wait for a change of these settings.
     pub(crate) held_until: u64,
 }
@@ -59,7 +59,7 @@ impl SettingsItem {
         Ok(Self {
             config_apart: item.get(APART).is_some(),
             held_until: item.count(HELD_UNTIL)?,
-            has_layout: layout::is_in_guard(&item)?,
+            layout: layout::in_guard(&item)?,
             revision: item.count(REVISION)?,
             own: part(Part::Own, CONFIG, MODE)?,
             global: part(Part::Global, GLOBAL_CONFIG, GLOBAL_MODE)?,

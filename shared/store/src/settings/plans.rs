@@ -3,6 +3,7 @@
 use super::codec::encode_config;
 use super::item::{GLOBAL_CONFIG, GLOBAL_MODE, SettingsItem};
 use super::large::Placed;
+use crate::StoreError;
 use crate::audit::fingerprint;
 use crate::codec::Vault;
 use crate::content_rules::item::CONTENT_RULES;
@@ -15,7 +16,6 @@ use crate::subjects::head::{APART, CONFIG, MODE, REVISION};
 use crate::subjects::seen::{Seen, SettingsSeen};
 use crate::table::attributes::{number, text};
 use crate::table::{Change, Edit, Test, Value};
-use crate::{StoreError, layout};
 use registrar_model::{Config, Mode, Sha256Hash};
 
 /// A subject's own settings after a change.
@@ -92,7 +92,6 @@ pub struct SettingsChange<'a> {
 pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
     let mut plan = Plan::new(PlanName::SetScope);
     let mut item = vec![(REVISION, number(change.revision + 1))];
-    item.extend((*change.scope == Scope::Shared).then(layout::attribute));
     let mut configs = Vec::new();
     let parts = [
         (Part::Own, &change.after.own, CONFIG, MODE),
@@ -107,7 +106,7 @@ pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
     configs.extend(change.after.content_rules.0.as_deref().map(|bytes| (CONTENT_RULES, bytes.to_vec())));
     let Placed { inline, apart } = Placed::of(configs, change.revision + 1);
     item.extend(inline);
-    plan.has_layout = change.after.has_layout;
+    plan.layout = change.after.layout;
     for copy in 0..COPIES {
         let guard = Guard::new(GuardName::ScopeRevision, Test::Counts(REVISION, change.revision));
         plan.push(Key::Settings(change.scope.clone(), copy), Change::Put(item.clone()), vec![guard]);

@@ -2,6 +2,7 @@
 
 use super::directory::{ALIAS, DELETED, LIVE, ONLY_DISABLED, STATE};
 use super::head::{APART, CONFIG, Head, MODE, REVISION};
+use crate::Layout;
 use crate::protocol::key::{Key, Scope};
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::settings::item::SettingsItem;
@@ -18,21 +19,21 @@ pub struct SettingsSeen {
     pub copy: u8,
     /// Its revision.
     pub revision: u64,
-    has_layout: bool,
+    layout: Option<Layout>,
     held_until: u64,
 }
 
 impl SettingsSeen {
     /// The copy that was read as `item`.
     pub fn new(scope: Scope, copy: u8, item: &SettingsItem) -> Self {
-        Self { scope, copy, revision: item.revision, has_layout: item.has_layout, held_until: item.held_until }
+        Self { scope, copy, revision: item.revision, layout: item.layout, held_until: item.held_until }
     }
 
     /// Makes the transaction depend on these settings.
     pub(crate) fn check(&self, plan: &mut Plan) {
         let guard = Guard::new(GuardName::SettingsRevision, Test::Counts(REVISION, self.revision));
         plan.push(Key::Settings(self.scope.clone(), self.copy), Change::Check, vec![guard]);
-        plan.has_layout |= self.has_layout;
+        plan.layout = plan.layout.or(self.layout);
         plan.held_until = plan.held_until.max(self.held_until);
     }
 }

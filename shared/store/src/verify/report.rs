@@ -12,7 +12,7 @@ use crate::references::key::intent_pk;
 use crate::search::hints::hinted_subject;
 use crate::settings::invariants::{check_config, check_copies};
 use crate::table::Range;
-use crate::{Head, Intent, Key, Scope, Store, StoreError, VersionRow, census};
+use crate::{COPIES, Head, Intent, Key, Layout, Scope, Store, StoreError, VersionRow, census, layout};
 use registrar_model::{ContextName, Subject};
 use std::collections::BTreeSet;
 
@@ -125,6 +125,9 @@ impl Invariants<'_> {
     fn check_presence(all: &[SubjectItems], found: &Items, report: &mut Report) {
         if !found.is_empty() {
             report.need(&Key::Layout);
+        }
+        if found.get(&address(&Key::Layout)).is_some_and(|item| layout::decode(item) == Ok(Layout::Current)) {
+            (0..COPIES).for_each(|shard| report.need(&Key::AnswerEpoch(shard)));
         }
         for key in &report.expected {
             if !found.contains_key(key) {

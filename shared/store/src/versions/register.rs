@@ -8,6 +8,7 @@ use super::row::{
 };
 use super::state;
 use crate::Gauge;
+use crate::kept::epochs::Raise;
 use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
@@ -87,6 +88,9 @@ pub struct Overwritten {
 /// The transaction.
 pub fn new_version(new: &NewVersion<'_>) -> Result<Plan, PlanError> {
     let mut plan = Plan::new(PlanName::Register);
+    if new.overwritten.is_some() {
+        plan.raise = Raise::Subjects;
+    }
     write_head(&mut plan, new);
     let in_share = count_uses(&mut plan, new)?;
     write_row(&mut plan, new, in_share);

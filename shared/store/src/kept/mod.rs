@@ -1,0 +1,3 @@
+//! What lets a process keep answers (`docs/internals/kept-answers.md`).
+
+pub(crate) mod epochs;
