@@ -450,6 +450,9 @@ impl<'a> FieldComparison<'a> for Comparison<'_, 'a> {
         if old.name != new.name {
             self.add_at(&steps, ProtobufDifferenceKind::FieldNameChanged);
         }
+        if old.is_delimited != new.is_delimited {
+            self.add_at(&steps, ProtobufDifferenceKind::FieldEncodingChanged);
+        }
         self.field_types(&steps, (old.label, new.label), &old.type_name, &new.type_name);
     }
 }

@@ -7,6 +7,7 @@ pub(super) struct FileDescriptor {
     pub(super) name: String,
     pub(super) package: Option<String>,
     pub(super) syntax: Option<&'static str>,
+    pub(super) edition: Option<i32>,
     pub(super) dependencies: Vec<String>,
     /// Indexes into `dependencies`.
     pub(super) public: Vec<usize>,
@@ -30,7 +31,7 @@ pub(super) struct MessageDescriptor {
     pub(super) extension_ranges: Vec<(i32, i32, Options)>,
     pub(super) extensions: Vec<FieldDescriptor>,
     pub(super) options: Options,
-    pub(super) oneofs: Vec<String>,
+    pub(super) oneofs: Vec<(String, Options)>,
     /// Ranges without their ends.
     pub(super) reserved_ranges: Vec<(i32, i32)>,
     pub(super) reserved_names: Vec<String>,
@@ -95,6 +96,7 @@ impl FileDescriptor {
         options(&mut file, 8, &self.options);
         self.public.iter().filter_map(|index| i32::try_from(*index).ok()).for_each(|index| file.int(10, index));
         optional_text(&mut file, 12, self.syntax);
+        optional_int(&mut file, 14, self.edition);
         file.into_bytes()
     }
 }
@@ -138,11 +140,11 @@ impl MessageDescriptor {
         }
         self.extensions.iter().for_each(|field| message.record(6, &field.encode()));
         options(&mut message, 7, &self.options);
-        for name in &self.oneofs {
+        for (name, oneof_options) in &self.oneofs {
             let mut oneof = Writer::default();
             oneof.text(1, name);
             // The reference always sets them.
-            oneof.bytes(2, &[]);
+            oneof.bytes(2, oneof_options.as_deref().unwrap_or_default());
             message.record(8, &oneof);
         }
         self.reserved_ranges.iter().for_each(|ends| message.record(9, &range(*ends)));

@@ -34,6 +34,8 @@ pub(crate) enum ProtobufDifferenceKind {
     FieldKindChanged,
     FieldScalarKindChanged,
     FieldNamedTypeChanged,
+    /// Confluent lacks this kind.
+    FieldEncodingChanged,
     FieldNumericLabelChanged,
     FieldStringOrBytesLabelChanged,
     RequiredFieldAdded,
@@ -86,6 +88,9 @@ impl ProtobufDifferenceKind {
             ),
             Self::FieldNamedTypeChanged => Some(
                 "The type of a MESSAGE field at path PATH in the NEW schema does not match its type in the OLD schema",
+            ),
+            Self::FieldEncodingChanged => Some(
+                "The feature message_encoding of a field at path PATH in the NEW schema does not match the OLD schema",
             ),
             Self::FieldNumericLabelChanged => Some(
                 "The label for a NUMERIC field at path PATH in the NEW schema does not match its label in the OLD schema",

@@ -8,12 +8,12 @@ use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 
 use super::from_options::{
     constant_options, enum_options, extension_range_options, field_options, file_options, message_options,
-    method_options, service_options,
+    method_options, oneof_options, service_options,
 };
 use super::limits::MAX_DEPTH;
 use super::model::{
     Constant, Enum, Extend, Extensions, Field, File, Flow, Label, Message, Oneof, Reserved, Rpc, Section, Service,
-    Syntax, Tags, Type,
+    Syntax, Tags, Type, Visibility,
 };
 use super::wire::Record;
 use crate::SchemaError;
@@ -56,6 +56,7 @@ fn file(record: &Record) -> Result<File, SchemaError> {
         package: record.text(2).filter(|package| !package.is_empty()),
         imports,
         public_imports,
+        option_imports: Vec::new(),
         options: file_options(&record.record(8)?.unwrap_or_default())?,
         types,
         extends: extends(&record.records(7)?, syntax)?,
@@ -85,11 +86,7 @@ fn message(record: &Record, syntax: Option<Syntax>, depth: usize) -> Result<Mess
     if depth >= MAX_DEPTH {
         return Err(SchemaError::new(format!("messages nested more than {MAX_DEPTH} levels deep")));
     }
-    let mut oneofs: Vec<Oneof> = record
-        .records(8)?
-        .iter()
-        .map(|oneof| Oneof { name: oneof.text(1).unwrap_or_default(), ..Oneof::default() })
-        .collect();
+    let mut oneofs = record.records(8)?.iter().map(oneof).collect::<Result<Vec<_>, _>>()?;
     let mut fields = Vec::new();
     for one in record.records(2)? {
         // The oneof of a proto3 optional field only marks the field as optional.
@@ -119,6 +116,7 @@ fn message(record: &Record, syntax: Option<Syntax>, depth: usize) -> Result<Mess
     let ranges = ranges.iter().map(|range| vec![Reserved::Tags(exclusive_range(range))]);
     let names = record.texts(10).into_iter().map(|name| vec![Reserved::Name(name)]);
     Ok(Message {
+        visibility: Visibility::Unsaid,
         name: record.text(1).unwrap_or_default(),
         reserved: ranges.chain(names).collect(),
         options: message_options(&record.record(7)?.unwrap_or_default())?,
@@ -129,6 +127,12 @@ fn message(record: &Record, syntax: Option<Syntax>, depth: usize) -> Result<Mess
         extends: extends(&record.records(6)?, syntax)?,
         types,
     })
+}
+
+/// A oneof without its fields, which name it by its index.
+fn oneof(record: &Record) -> Result<Oneof, SchemaError> {
+    let options = oneof_options(&record.record(2)?.unwrap_or_default())?;
+    Ok(Oneof { name: record.text(1).unwrap_or_default(), options, ..Oneof::default() })
 }
 
 /// A range without its end.
@@ -156,6 +160,7 @@ fn enumeration(record: &Record) -> Result<Enum, SchemaError> {
     });
     let names = record.texts(5).into_iter().map(|name| vec![Reserved::Name(name)]);
     Ok(Enum {
+        visibility: Visibility::Unsaid,
         name: record.text(1).unwrap_or_default(),
         reserved: ranges.chain(names).collect(),
         options: enum_options(&record.record(3)?.unwrap_or_default())?.into(),
@@ -179,6 +184,7 @@ fn field(record: &Record, syntax: Option<Syntax>, in_oneof: bool) -> Result<Fiel
         tag: record.int(3).unwrap_or(0),
         default: record.text(7).filter(|_| !proto3),
         json_name: record.text(10),
+        is_delimited: false,
         options: field_options(&record.record(8)?.unwrap_or_default())?,
     })
 }
@@ -206,12 +212,12 @@ fn service(record: &Record) -> Result<Service, SchemaError> {
             name: method.text(1).unwrap_or_default(),
             request: flow(2, 5),
             response: flow(3, 6),
-            options: method_options(&method.record(4)?.unwrap_or_default()),
+            options: method_options(&method.record(4)?.unwrap_or_default())?,
         });
     }
     Ok(Service {
         name: record.text(1).unwrap_or_default(),
-        options: service_options(&record.record(3)?.unwrap_or_default()),
+        options: service_options(&record.record(3)?.unwrap_or_default())?,
         rpcs,
     })
 }

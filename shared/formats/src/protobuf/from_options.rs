@@ -14,10 +14,61 @@ pub(super) enum OptionType {
     Flag,
     /// An enum: the names of its values with their numbers.
     Enum(&'static [(&'static str, i32)]),
+    /// A message with these members.
+    Literal(&'static [Known]),
+    /// Any number of values, each written as an option of its own.
+    Repeated(&'static Self),
 }
 
 /// An option with its name and number.
 pub(super) type Known = (&'static str, u32, OptionType);
+
+/// The features that Confluent keeps; it drops those of the edition 2024 and of programming languages.
+pub(super) const FEATURE_SET: &[Known] = &[
+    ("field_presence", 1, OptionType::Enum(&[("EXPLICIT", 1), ("IMPLICIT", 2), ("LEGACY_REQUIRED", 3)])),
+    ("enum_type", 2, OptionType::Enum(&[("OPEN", 1), ("CLOSED", 2)])),
+    ("repeated_field_encoding", 3, OptionType::Enum(&[("PACKED", 1), ("EXPANDED", 2)])),
+    ("utf8_validation", 4, OptionType::Enum(&[("VERIFY", 2), ("NONE", 3)])),
+    ("message_encoding", 5, OptionType::Enum(&[("LENGTH_PREFIXED", 1), ("DELIMITED", 2)])),
+    ("json_format", 6, OptionType::Enum(&[("ALLOW", 1), ("LEGACY_BEST_EFFORT", 2)])),
+];
+
+const EDITION: OptionType = OptionType::Enum(&[
+    ("EDITION_UNKNOWN", 0),
+    ("EDITION_LEGACY", 900),
+    ("EDITION_PROTO2", 998),
+    ("EDITION_PROTO3", 999),
+    ("EDITION_2023", 1000),
+    ("EDITION_2024", 1001),
+    ("EDITION_MAX", i32::MAX),
+]);
+
+const TARGET: OptionType = OptionType::Enum(&[
+    ("TARGET_TYPE_UNKNOWN", 0),
+    ("TARGET_TYPE_FILE", 1),
+    ("TARGET_TYPE_EXTENSION_RANGE", 2),
+    ("TARGET_TYPE_MESSAGE", 3),
+    ("TARGET_TYPE_FIELD", 4),
+    ("TARGET_TYPE_ONEOF", 5),
+    ("TARGET_TYPE_ENUM", 6),
+    ("TARGET_TYPE_ENUM_ENTRY", 7),
+    ("TARGET_TYPE_SERVICE", 8),
+    ("TARGET_TYPE_METHOD", 9),
+]);
+
+const EDITION_DEFAULT: OptionType = OptionType::Literal(&[("edition", 3, EDITION), ("value", 2, OptionType::Text)]);
+
+const FEATURE_SUPPORT: OptionType = OptionType::Literal(&[
+    ("edition_introduced", 1, EDITION),
+    ("edition_deprecated", 2, EDITION),
+    ("deprecation_warning", 3, OptionType::Text),
+    ("edition_removed", 4, EDITION),
+]);
+
+/// The option `features`, which has another number in each kind of element.
+const fn features(number: u32) -> Known {
+    ("features", number, OptionType::Literal(FEATURE_SET))
+}
 
 pub(super) const FILE: &[Known] = &[
     ("java_package", 1, OptionType::Text),
@@ -39,12 +90,14 @@ pub(super) const FILE: &[Known] = &[
     ("php_namespace", 41, OptionType::Text),
     ("php_metadata_namespace", 44, OptionType::Text),
     ("ruby_package", 45, OptionType::Text),
+    features(50),
 ];
 
 pub(super) const MESSAGE: &[Known] = &[
     ("no_standard_descriptor_accessor", 2, OptionType::Flag),
     ("deprecated", 3, OptionType::Flag),
     ("map_entry", 7, OptionType::Flag),
+    features(12),
 ];
 
 pub(super) const FIELD: &[Known] = &[
@@ -54,13 +107,25 @@ pub(super) const FIELD: &[Known] = &[
     ("deprecated", 3, OptionType::Flag),
     ("debug_redact", 16, OptionType::Flag),
     ("retention", 17, OptionType::Enum(&[("RETENTION_UNKNOWN", 0), ("RETENTION_RUNTIME", 1), ("RETENTION_SOURCE", 2)])),
+    ("targets", 19, OptionType::Repeated(&TARGET)),
+    ("edition_defaults", 20, OptionType::Repeated(&EDITION_DEFAULT)),
+    features(21),
+    ("feature_support", 22, FEATURE_SUPPORT),
 ];
 
-pub(super) const ENUM: &[Known] = &[("allow_alias", 2, OptionType::Flag), ("deprecated", 3, OptionType::Flag)];
+pub(super) const ONEOF: &[Known] = &[features(1)];
 
-pub(super) const CONSTANT: &[Known] = &[("deprecated", 1, OptionType::Flag), ("debug_redact", 3, OptionType::Flag)];
+pub(super) const ENUM: &[Known] =
+    &[("allow_alias", 2, OptionType::Flag), ("deprecated", 3, OptionType::Flag), features(7)];
 
-pub(super) const SERVICE: &[Known] = &[("deprecated", 33, OptionType::Flag)];
+pub(super) const CONSTANT: &[Known] = &[
+    ("deprecated", 1, OptionType::Flag),
+    features(2),
+    ("debug_redact", 3, OptionType::Flag),
+    ("feature_support", 4, FEATURE_SUPPORT),
+];
+
+pub(super) const SERVICE: &[Known] = &[("deprecated", 33, OptionType::Flag), features(34)];
 
 pub(super) const METHOD: &[Known] = &[
     ("deprecated", 33, OptionType::Flag),
@@ -69,29 +134,49 @@ pub(super) const METHOD: &[Known] = &[
         34,
         OptionType::Enum(&[("IDEMPOTENCY_UNKNOWN", 0), ("NO_SIDE_EFFECTS", 1), ("IDEMPOTENT", 2)]),
     ),
+    features(35),
 ];
 
-pub(super) const VERIFICATION: Known = ("verification", 3, OptionType::Enum(&[("DECLARATION", 0), ("UNVERIFIED", 1)]));
+/// Without the declarations, which come first.
+pub(super) const EXTENSION_RANGE: &[Known] =
+    &[("verification", 3, OptionType::Enum(&[("DECLARATION", 0), ("UNVERIFIED", 1)])), features(50)];
 
-fn known_options(options: &Record, known: &[Known]) -> Vec<Opt> {
-    known.iter().filter_map(|one| known_option(options, *one)).collect()
+fn known_options(options: &Record, known: &[Known]) -> Result<Vec<Opt>, SchemaError> {
+    let mut read = Vec::new();
+    for &(name, number, kind) in known {
+        read.extend(values(options, number, kind)?.into_iter().map(|value| Opt::known(name, value)));
+    }
+    Ok(read)
 }
 
-fn known_option(options: &Record, (name, number, kind): Known) -> Option<Opt> {
-    let value = match kind {
-        OptionType::Text => OptionValue::Text(options.text(number)?),
-        OptionType::Flag => OptionValue::boolean(options.flag(number)?),
-        OptionType::Enum(values) => {
-            let number = options.int(number)?;
-            OptionValue::word(values.iter().find(|value| value.1 == number)?.0)
-        }
+/// The values of an option: at most one, unless it is repeated.
+fn values(options: &Record, number: u32, kind: OptionType) -> Result<Vec<OptionValue>, SchemaError> {
+    let word =
+        |words: &[(&str, i32)], value| words.iter().find(|word| word.1 == value).map(|word| OptionValue::word(word.0));
+    let literal = |record: &Record, members| {
+        let entries = known_options(record, members)?.into_iter().map(|member| (member.name, member.value));
+        Ok(OptionValue::Map(entries.collect()))
     };
-    Some(Opt::known(name, value))
+    Ok(match kind {
+        OptionType::Text => Vec::from_iter(options.text(number).map(OptionValue::Text)),
+        OptionType::Flag => Vec::from_iter(options.flag(number).map(OptionValue::boolean)),
+        OptionType::Enum(words) => Vec::from_iter(options.int(number).and_then(|value| word(words, value))),
+        OptionType::Literal(members) => {
+            return options.record(number)?.iter().map(|one| literal(one, members)).collect();
+        }
+        OptionType::Repeated(OptionType::Enum(words)) => {
+            options.ints(number)?.into_iter().filter_map(|value| word(words, value)).collect()
+        }
+        OptionType::Repeated(OptionType::Literal(members)) => {
+            return options.records(number)?.iter().map(|one| literal(one, members)).collect();
+        }
+        OptionType::Repeated(other) => return values(options, number, *other),
+    })
 }
 
 /// Known options and Confluent's metadata under its name.
 fn with_meta(options: &Record, known: &[Known], name: &str) -> Result<Vec<Opt>, SchemaError> {
-    let mut read = known_options(options, known);
+    let mut read = known_options(options, known)?;
     if let Some(meta) = options.record(META)? {
         read.extend(meta_option(name, &meta)?);
     }
@@ -118,11 +203,15 @@ pub(super) fn constant_options(options: &Record) -> Result<Vec<Opt>, SchemaError
     with_meta(options, CONSTANT, "confluent.enum_value_meta")
 }
 
-pub(super) fn service_options(options: &Record) -> Vec<Opt> {
+pub(super) fn service_options(options: &Record) -> Result<Vec<Opt>, SchemaError> {
     known_options(options, SERVICE)
 }
 
-pub(super) fn method_options(options: &Record) -> Vec<Opt> {
+pub(super) fn oneof_options(options: &Record) -> Result<Vec<Opt>, SchemaError> {
+    known_options(options, ONEOF)
+}
+
+pub(super) fn method_options(options: &Record) -> Result<Vec<Opt>, SchemaError> {
     known_options(options, METHOD)
 }
 
@@ -131,7 +220,7 @@ pub(super) fn extension_range_options(options: &Record) -> Result<Vec<Opt>, Sche
     for declaration in options.records(2)? {
         read.push(Opt::known("declaration", declaration_literal(&declaration)));
     }
-    read.extend(known_option(options, VERIFICATION));
+    read.extend(known_options(options, EXTENSION_RANGE)?);
     Ok(read)
 }
 

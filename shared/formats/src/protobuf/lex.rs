@@ -25,6 +25,8 @@ pub(super) struct Reader<'a> {
     /// Line ends so far.
     line: usize,
     line_start: usize,
+    /// Whether the file has an `edition` line.
+    pub(super) is_edition: bool,
 }
 
 /// How many characters a message may have: it quotes words, which can be as long as the text.
@@ -44,7 +46,7 @@ fn is_word(byte: u8) -> bool {
 
 impl<'a> Reader<'a> {
     pub(super) fn new(text: &'a str) -> Self {
-        Self { text, at: 0, line: 0, line_start: 0 }
+        Self { text, at: 0, line: 0, line_start: 0, is_edition: false }
     }
 
     pub(super) fn exhausted(&self) -> bool {

@@ -10,6 +10,8 @@ mod compat;
 mod default_value;
 mod descriptor;
 pub(crate) mod difference_kind;
+mod editions;
+mod features;
 mod findings;
 mod from_descriptor;
 mod from_options;
@@ -42,6 +44,7 @@ mod wire;
 mod without_extensions;
 
 pub use compat::{MAX_OPEN, MAX_WORK};
+pub use editions::{refuse_edition, text_without_features};
 pub use findings::Report;
 pub use limits::MAX_DEPTH;
 pub use oneofs::Rules;

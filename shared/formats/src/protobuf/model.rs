@@ -5,11 +5,13 @@ use super::option::Opt;
 /// The highest tag; a range that ends there is printed as `to max`.
 pub(super) const MAX_TAG: i32 = 536_870_911;
 
-/// The syntax line.
+/// The line `syntax` or `edition`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Syntax {
     Proto2,
     Proto3,
+    Edition2023,
+    Edition2024,
 }
 
 impl Syntax {
@@ -17,6 +19,17 @@ impl Syntax {
         match self {
             Self::Proto2 => "proto2",
             Self::Proto3 => "proto3",
+            Self::Edition2023 => "2023",
+            Self::Edition2024 => "2024",
+        }
+    }
+
+    /// The number of an edition in descriptors.
+    pub(super) fn edition(self) -> Option<i32> {
+        match self {
+            Self::Proto2 | Self::Proto3 => None,
+            Self::Edition2023 => Some(1000),
+            Self::Edition2024 => Some(1001),
         }
     }
 }
@@ -28,6 +41,8 @@ pub(super) struct File {
     pub(super) package: Option<String>,
     pub(super) imports: Vec<String>,
     pub(super) public_imports: Vec<String>,
+    /// Imports that only define custom options, from the edition 2024 on.
+    pub(super) option_imports: Vec<String>,
     pub(super) options: Vec<Opt>,
     pub(super) types: Vec<Type>,
     pub(super) extends: Section<Extend>,
@@ -45,6 +60,41 @@ impl File {
         }
         let extended = self.extends.items.iter().flat_map(|extend| &extend.fields);
         messages.into_iter().flat_map(Message::own_fields).chain(extended)
+    }
+
+    /// All messages and enums, nested ones too.
+    pub(super) fn all_types(&self) -> Vec<&Type> {
+        let mut types: Vec<&Type> = self.types.iter().collect();
+        let mut next = 0;
+        while let Some(&one) = types.get(next) {
+            types.extend(one.nested());
+            next += 1;
+        }
+        types
+    }
+
+    /// The options of the file and of each of its elements.
+    pub(super) fn option_lists(&self) -> Vec<&[Opt]> {
+        let mut lists = vec![&self.options[..]];
+        lists.extend(self.fields().map(|field| &field.options[..]));
+        for one in self.all_types() {
+            match one {
+                Type::Message(message) => {
+                    lists.push(&message.options);
+                    lists.extend(message.oneofs.items.iter().map(|oneof| &oneof.options[..]));
+                    lists.extend(message.extensions.iter().map(|range| &range.options[..]));
+                }
+                Type::Enum(one) => {
+                    lists.push(&one.options.items);
+                    lists.extend(one.constants.iter().map(|constant| &constant.options[..]));
+                }
+            }
+        }
+        for service in &self.services {
+            lists.push(&service.options);
+            lists.extend(service.rpcs.iter().map(|rpc| &rpc.options[..]));
+        }
+        lists
     }
 }
 
@@ -71,6 +121,26 @@ impl<T> From<Vec<T>> for Section<T> {
 impl<T> Section<T> {
     pub(super) fn is_printed(&self) -> bool {
         self.place_kept || !self.items.is_empty()
+    }
+}
+
+/// Whether other files may use a type, from the edition 2024 on.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Visibility {
+    #[default]
+    Unsaid,
+    Export,
+    Local,
+}
+
+impl Visibility {
+    /// What is written before `message` or `enum`.
+    pub(super) fn prefix(self) -> &'static str {
+        match self {
+            Self::Unsaid => "",
+            Self::Export => "export ",
+            Self::Local => "local ",
+        }
     }
 }
 
@@ -114,6 +184,7 @@ impl Type {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Message {
+    pub(super) visibility: Visibility,
     pub(super) name: String,
     pub(super) reserved: Vec<Vec<Reserved>>,
     pub(super) options: Vec<Opt>,
@@ -141,6 +212,7 @@ impl Message {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Enum {
+    pub(super) visibility: Visibility,
     pub(super) name: String,
     pub(super) reserved: Vec<Vec<Reserved>>,
     pub(super) options: Section<Opt>,
@@ -217,6 +289,8 @@ pub(super) struct Field {
     pub(super) json_name: Option<String>,
     /// Without `default` and `json_name`.
     pub(super) options: Vec<Opt>,
+    /// Whether a message is written as a group is. It is false until the features are applied.
+    pub(super) is_delimited: bool,
 }
 
 #[derive(Clone, Debug, Default)]

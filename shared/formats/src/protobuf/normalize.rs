@@ -52,10 +52,11 @@ struct Normalizer<'l, 'a> {
 impl Normalizer<'_, '_> {
     fn file(&mut self, file: &File) -> Result<File, SchemaError> {
         Ok(File {
-            syntax: file.syntax.filter(|syntax| *syntax == Syntax::Proto3),
+            syntax: file.syntax.filter(|syntax| *syntax != Syntax::Proto2),
             package: file.package.clone(),
             imports: sorted_set(&file.imports),
             public_imports: sorted_set(&file.public_imports),
+            option_imports: sorted_set(&file.option_imports),
             options: self.options().normalize(file.options.clone()),
             types: self.types(&file.types)?,
             extends: self.extends(&file.extends)?,
@@ -103,6 +104,7 @@ impl Normalizer<'_, '_> {
 
     fn message(&mut self, message: &Message) -> Result<Message, SchemaError> {
         Ok(Message {
+            visibility: message.visibility,
             name: message.name.clone(),
             reserved: sorted_reserved(&message.reserved),
             options: self.options().normalize(message.options.clone()),
@@ -125,7 +127,13 @@ impl Normalizer<'_, '_> {
             place_kept: one.options.is_printed(),
             items: self.options().normalize(one.options.items.clone()),
         };
-        Enum { name: one.name.clone(), reserved: sorted_reserved(&one.reserved), options, constants }
+        Enum {
+            visibility: one.visibility,
+            name: one.name.clone(),
+            reserved: sorted_reserved(&one.reserved),
+            options,
+            constants,
+        }
     }
 
     fn fields(&self, fields: &[Field]) -> Result<Vec<Field>, SchemaError> {
@@ -147,6 +155,7 @@ impl Normalizer<'_, '_> {
             // They were sorted with the options.
             default: None,
             json_name: None,
+            is_delimited: false,
             options,
         })
     }

@@ -39,6 +39,11 @@ impl Opt {
         Self { name: name.to_owned(), custom: false, value }
     }
 
+    /// Whether it is `features`, or one of them as in `features.enum_type`.
+    pub(super) fn is_features(&self) -> bool {
+        !self.custom && self.name.strip_prefix("features").is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    }
+
     /// The same with a path of names turned into message literals.
     pub(super) fn with_literal(self) -> Self {
         match self.value {
@@ -198,6 +203,23 @@ pub(super) fn merged<'a>(options: impl IntoIterator<Item = &'a Opt>) -> HashMap<
         by_name.entry(name).or_default().push(option.clone().with_literal().value);
     }
     by_name.into_iter().map(|(name, values)| (name, merge(values, &NoKeys))).collect()
+}
+
+/// The features that options set, in order. The name of an extension stands in brackets.
+pub(super) fn features_of(options: &[Opt]) -> Vec<(String, &OptionValue)> {
+    let mut features = Vec::new();
+    for option in options.iter().filter(|option| option.is_features()) {
+        match (option.name.strip_prefix("features."), &option.value) {
+            (Some(name), value) => features.push((name.to_owned(), value)),
+            (None, OptionValue::Map(entries)) => {
+                features.extend(entries.iter().map(|(name, value)| (name.clone(), value)));
+            }
+            (None, OptionValue::Nested(one)) if one.custom => features.push((format!("[{}]", one.name), &one.value)),
+            (None, OptionValue::Nested(one)) => features.push((one.name.clone(), &one.value)),
+            (None, _) => {}
+        }
+    }
+    features
 }
 
 /// Whether an option is set to `true`, in any case of letters.

@@ -29,9 +29,12 @@ pub(super) fn read_bracketed(reader: &mut Reader<'_>) -> Result<Vec<Opt>, Schema
 pub(super) fn read_option(reader: &mut Reader<'_>, separator: char, depth: usize) -> Result<Opt, SchemaError> {
     let first = reader.peek()?;
     let name = reader.name(true)?;
+    // The word takes the dot of `features.(pb.cpp).string_type` along.
+    let is_extension = reader.is_edition && name == "features." && reader.peek()? == '(';
+    let name = if is_extension { "features" } else { name };
     let name = if first == '[' { format!("[{name}]") } else { name.to_owned() };
     let mut path: Vec<Opt> = Vec::new();
-    let mut next = reader.read_char()?;
+    let mut next = if is_extension { '.' } else { reader.read_char()? };
     while next == '.' {
         let custom = reader.peek()? == '(';
         let word = reader.name(true)?;

@@ -13,7 +13,7 @@ pub(super) fn of(file: &File) -> Outline {
     let head = declaration("(file)", "file", &file.options)
         .with("syntax", file.syntax.map(Syntax::name))
         .with("package", file.package.as_ref())
-        .with("imports", listed(file.imports.iter().chain(&file.public_imports).cloned()));
+        .with("imports", listed(file.imports.iter().chain(&file.public_imports).chain(&file.option_imports).cloned()));
     let mut types = vec![TypeOutline::new(head, Vec::new())];
     let mut waiting: Vec<_> = file.types.iter().rev().map(|one| (one.name().to_owned(), one)).collect();
     while let Some((name, defined)) = waiting.pop() {
@@ -33,7 +33,10 @@ pub(super) fn of(file: &File) -> Outline {
 
 pub(crate) fn links(text: &str) -> Result<Links, SchemaError> {
     let file = parse::read(text)?;
-    let needed = file.imports.into_iter().chain(file.public_imports).filter(|path| built_in::index_of(path).is_none());
+    let paths = file.imports.into_iter().chain(file.public_imports).chain(file.option_imports);
+    // The features of programming languages come with the compiler, and define no type that a message uses.
+    let is_of_compiler = |path: &str| path.starts_with("google/protobuf/") && path.ends_with("_features.proto");
+    let needed = paths.filter(|path| built_in::index_of(path).is_none() && !is_of_compiler(path));
     Ok(Links { defined: Vec::new(), needed: needed.collect() })
 }
 

@@ -1,4 +1,5 @@
-//! The second stage: statements. It accepts and refuses the same texts as Wire's `ProtoParser`, with its messages.
+//! The second stage: statements. It accepts and refuses the same texts as Wire's `ProtoParser`, with its messages. Beyond
+//! those it reads editions.
 
 use std::collections::HashMap;
 
@@ -6,7 +7,7 @@ use super::lex::{Reader, TextPlace};
 use super::limits::MAX_DEPTH;
 use super::model::{
     Constant, Enum, Extend, Extensions, Field, File, Flow, Group, Label, Message, Oneof, Reserved, Rpc, Service,
-    Syntax, Tags, Type,
+    Syntax, Tags, Type, Visibility,
 };
 use super::option::Opt;
 use super::options::{read_bracketed, read_option};
@@ -46,6 +47,7 @@ enum Declared {
     Rpc(Rpc),
     Import(String),
     PublicImport(String),
+    OptionImport(String),
     Package(String),
 }
 
@@ -55,7 +57,7 @@ struct Parser<'a> {
     declarations: usize,
 }
 
-impl Parser<'_> {
+impl<'a> Parser<'a> {
     fn file(&mut self) -> Result<File, SchemaError> {
         let mut file = File::default();
         let mut types = HashMap::new();
@@ -80,6 +82,7 @@ impl Parser<'_> {
                 Declared::Extend(extend) => file.extends.items.push(extend),
                 Declared::Import(path) => file.imports.push(path),
                 Declared::PublicImport(path) => file.public_imports.push(path),
+                Declared::OptionImport(path) => file.option_imports.push(path),
                 Declared::Package(name) => file.package = Some(name),
                 _ => {}
             }
@@ -109,16 +112,19 @@ impl Parser<'_> {
             Context::Enum => self.reader.word_without_leading_digit()?,
             _ => self.reader.word()?,
         };
+        let (visibility, word) = self.visibility(word, context)?;
         match (word, context) {
             ("package", Context::File) => self.package(),
             ("import", Context::File) => self.import(place),
-            ("syntax", Context::File) => self.syntax_line(place, index),
+            ("syntax" | "edition", Context::File) => self.syntax_line(word, place, index),
             ("option", _) => self.option_statement().map(Declared::Option),
             ("reserved", _) => self.reserved(place).map(Declared::Reserved),
             ("message", Context::File | Context::Message) => {
-                self.message(depth).map(|message| Declared::Type(Type::Message(message)))
+                self.message(depth).map(|message| Declared::Type(Type::Message(Message { visibility, ..message })))
             }
-            ("enum", Context::File | Context::Message) => self.enumeration().map(|one| Declared::Type(Type::Enum(one))),
+            ("enum", Context::File | Context::Message) => {
+                self.enumeration().map(|one| Declared::Type(Type::Enum(Enum { visibility, ..one })))
+            }
             ("service", Context::File) => self.service().map(Declared::Service),
             ("extend", Context::File | Context::Message) => self.extend().map(Declared::Extend),
             ("rpc", Context::Service) => self.rpc(place).map(Declared::Rpc),
@@ -126,9 +132,20 @@ impl Parser<'_> {
             ("extensions", Context::Message) => self.extensions(place).map(Declared::Extensions),
             (_, Context::Message | Context::Extend) => self.field_or_group(place, word),
             (_, Context::Enum) => self.constant(word).map(Declared::Constant),
-            ("edition", Context::File) => Err(self.reader.error("edition is not currently supported")),
             _ => Err(self.reader.error_at(place, format!("unexpected label: {word}"))),
         }
+    }
+
+    /// Reads past `export` or `local` before a type, and returns the word that begins the declaration.
+    fn visibility(&mut self, word: &'a str, context: Context) -> Result<(Visibility, &'a str), SchemaError> {
+        let visibility = match (word, context, self.syntax) {
+            ("export", Context::File | Context::Message, Some(Syntax::Edition2024)) => Visibility::Export,
+            ("local", Context::File | Context::Message, Some(Syntax::Edition2024)) => Visibility::Local,
+            _ => return Ok((Visibility::Unsaid, word)),
+        };
+        self.reader.peek()?;
+        let is_type = self.reader.word_is("message") || self.reader.word_is("enum");
+        Ok(if is_type { (visibility, self.reader.word()?) } else { (Visibility::Unsaid, word) })
     }
 
     fn package(&mut self) -> Result<Declared, SchemaError> {
@@ -143,6 +160,7 @@ impl Parser<'_> {
         } else {
             match self.reader.word()? {
                 "public" => Declared::PublicImport,
+                "option" if self.syntax == Some(Syntax::Edition2024) => Declared::OptionImport,
                 // Read and dropped.
                 "weak" => |_| Declared::Nothing,
                 _ => return Err(self.reader.error_at(place, "expected quoted string")),
@@ -153,20 +171,25 @@ impl Parser<'_> {
         Ok(declared(import_path(&path)))
     }
 
-    fn syntax_line(&mut self, place: TextPlace, index: usize) -> Result<Declared, SchemaError> {
+    fn syntax_line(&mut self, word: &str, place: TextPlace, index: usize) -> Result<Declared, SchemaError> {
         if self.syntax.is_some() {
             return Err(self.reader.error_at(place, "too many syntax definitions"));
         }
         self.reader.require('=')?;
         if index != 0 {
-            return Err(self.reader.error_at(place, "'syntax' element must be the first declaration in a file"));
+            return Err(self
+                .reader
+                .error_at(place, format!("'{word}' element must be the first declaration in a file")));
         }
         let name = self.reader.quoted()?;
-        self.syntax = match name.as_str() {
-            "proto2" => Some(Syntax::Proto2),
-            "proto3" => Some(Syntax::Proto3),
-            _ => return Err(self.reader.error_at(place, format!("unexpected syntax: {name}"))),
+        self.syntax = match (word, name.as_str()) {
+            ("syntax", "proto2") => Some(Syntax::Proto2),
+            ("syntax", "proto3") => Some(Syntax::Proto3),
+            ("edition", "2023") => Some(Syntax::Edition2023),
+            ("edition", "2024") => Some(Syntax::Edition2024),
+            _ => return Err(self.reader.error_at(place, format!("unexpected {word}: {name}"))),
         };
+        self.reader.is_edition = word == "edition";
         self.reader.require(';')?;
         Ok(Declared::Nothing)
     }
@@ -246,6 +269,10 @@ impl Parser<'_> {
 
     fn field_or_group(&mut self, place: TextPlace, word: &str) -> Result<Declared, SchemaError> {
         let label = match word {
+            "required" | "optional" if self.reader.is_edition => {
+                let message = format!("editions have no label '{word}'; use features.field_presence");
+                return Err(self.reader.error_at(place, message));
+            }
             "required" if self.syntax == Some(Syntax::Proto3) => {
                 let message = "'required' label forbidden in proto3 field declarations";
                 return Err(self.reader.error_at(place, message));
@@ -258,7 +285,9 @@ impl Parser<'_> {
         let type_name = if label.is_some() {
             self.reader.data_type()?
         } else {
-            let allowed = self.syntax == Some(Syntax::Proto3) || (word == "map" && self.reader.peek()? == '<');
+            let allowed = self.reader.is_edition
+                || self.syntax == Some(Syntax::Proto3)
+                || (word == "map" && self.reader.peek()? == '<');
             if !allowed {
                 return Err(self.reader.error_at(place, format!("unexpected label: {word}")));
             }
@@ -282,7 +311,7 @@ impl Parser<'_> {
         let json_name = take_value(&mut options, "json_name");
         self.reader.require(';')?;
         self.reader.skip_trailing_documentation()?;
-        Ok(Field { label, type_name, name, tag, default, json_name, options })
+        Ok(Field { label, type_name, name, tag, default, json_name, options, is_delimited: false })
     }
 
     fn oneof(&mut self) -> Result<Oneof, SchemaError> {
@@ -300,6 +329,9 @@ impl Parser<'_> {
     }
 
     fn group(&mut self, label: Option<Label>) -> Result<Group, SchemaError> {
+        if self.reader.is_edition {
+            return Err(self.reader.error("editions have no groups; use features.message_encoding = DELIMITED"));
+        }
         let name = self.reader.word()?.to_owned();
         self.reader.require('=')?;
         let mut group = Group { label, name, tag: self.reader.int()?, fields: Vec::new() };
@@ -349,6 +381,8 @@ impl Parser<'_> {
         loop {
             reserved.push(if self.reader.at_quote()? {
                 Reserved::Name(self.reader.quoted()?)
+            } else if self.reader.is_edition && !matches!(self.reader.peek()?, '0'..='9' | '-') {
+                Reserved::Name(self.reader.word()?.to_owned())
             } else {
                 Reserved::Tags(self.tags(place, &[',', ';'], "expected ',', ';', or 'to'")?)
             });

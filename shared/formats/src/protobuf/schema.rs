@@ -7,12 +7,13 @@ use base64::Engine as _;
 use registrar_model::Reference;
 
 use super::descriptor::FileDescriptor;
+use super::features::{self, Purpose};
 use super::findings::Report;
 use super::link::Linker;
 use super::model::{File, Type};
 use super::oneofs::Rules;
 use super::{
-    built_in, check, compat, from_descriptor, normalize, parse, size, tags, text, to_descriptor, type_name,
+    built_in, check, compat, editions, from_descriptor, normalize, parse, size, tags, text, to_descriptor, type_name,
     without_extensions,
 };
 use crate::budget::{Budget, Exceeded};
@@ -88,6 +89,7 @@ impl ProtobufSchema {
     fn of_file(file: File, references: Arc<[Import]>) -> Result<Self, SchemaError> {
         size::check(std::iter::once(&file).chain(references.iter().map(|import| &import.file)))?;
         file.fields().try_for_each(|field| type_name::read(&field.type_name).map(|_| ()))?;
+        editions::check_features(&file)?;
         let text = text::print(&file)?;
         Ok(Self { inner: Arc::new(Inner { file, text, references }), targets: Arc::default() })
     }
@@ -132,8 +134,24 @@ impl ProtobufSchema {
     }
 
     /// Returns the bytes of a `FileDescriptorProto` for the file, which comes first, and for everything that it imports.
+    /// The features of editions are expressed in the terms of proto2 and proto3: groups, labels and `packed`.
     pub fn file_descriptors(&self) -> Vec<Vec<u8>> {
-        self.descriptors().iter().map(FileDescriptor::encode).collect()
+        let schema = self.with_features_applied(Purpose::Wire);
+        schema.descriptors().iter().map(FileDescriptor::encode).collect()
+    }
+
+    /// The schema with the features of all its files applied. It has no text.
+    fn with_features_applied(&self, purpose: Purpose) -> Self {
+        let Inner { file, references, .. } = &*self.inner;
+        if !features::apply_to(file) && !references.iter().any(|import| features::apply_to(&import.file)) {
+            return self.clone();
+        }
+        let linker = self.linker();
+        let applied = |file| features::applied(file, &linker, purpose);
+        let references =
+            references.iter().map(|import| Import { name: import.name.clone(), file: applied(&import.file) });
+        let inner = Inner { file: applied(file), text: String::new(), references: references.collect() };
+        Self { inner: Arc::new(inner), targets: Arc::clone(&self.targets) }
     }
 
     /// The file of an import path.
@@ -210,7 +228,8 @@ impl ProtobufSchema {
         report: Report,
         budget: &mut Budget,
     ) -> Result<Vec<Difference>, Exceeded> {
-        compat::compare(&writer.side(), &self.side(), rules, report, budget)
+        let [writer, reader] = [writer, self].map(|schema| schema.with_features_applied(Purpose::Comparison));
+        compat::compare(&writer.side(), &reader.side(), rules, report, budget)
     }
 
     fn side(&self) -> compat::Side<'_> {

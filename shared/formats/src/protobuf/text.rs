@@ -3,7 +3,7 @@
 
 use super::model::{
     Constant, Enum, Extend, Extensions, Field, File, Flow, Group, MAX_TAG, Message, Oneof, Reserved, Rpc, Service,
-    Tags, Type,
+    Syntax, Tags, Type,
 };
 use super::option::{Opt, OptionValue};
 use super::type_name::{DefaultKind, default_kind};
@@ -17,7 +17,8 @@ pub const MAX_TEXT_BYTES: usize = 16 << 20;
 /// # Errors
 /// If the text would be longer than [`MAX_TEXT_BYTES`].
 pub(super) fn print(file: &File) -> Result<String, SchemaError> {
-    let mut printer = Printer { text: String::new(), depth: 0 };
+    let is_edition = file.syntax.and_then(Syntax::edition).is_some();
+    let mut printer = Printer { text: String::new(), depth: 0, is_edition };
     printer.file(file);
     if printer.text.len() > MAX_TEXT_BYTES {
         return Err(SchemaError::new(format!("the text is longer than {MAX_TEXT_BYTES} bytes when it is laid out")));
@@ -29,6 +30,7 @@ struct Printer {
     text: String,
     /// How many bodies enclose the line.
     depth: usize,
+    is_edition: bool,
 }
 
 /// Whether the head line of a body still lacks its line end.
@@ -41,15 +43,17 @@ enum Head {
 impl Printer {
     fn file(&mut self, file: &File) {
         if let Some(syntax) = file.syntax {
-            self.line(&format!("syntax = \"{}\";", syntax.name()));
+            let word = if self.is_edition { "edition" } else { "syntax" };
+            self.line(&format!("{word} = \"{}\";", syntax.name()));
         }
         if let Some(package) = &file.package {
             self.line(&format!("package {package};"));
         }
-        if !file.imports.is_empty() || !file.public_imports.is_empty() {
+        if !file.imports.is_empty() || !file.public_imports.is_empty() || !file.option_imports.is_empty() {
             self.text.push('\n');
             file.imports.iter().for_each(|path| self.line(&format!("import \"{}\";", escaped(path))));
             file.public_imports.iter().for_each(|path| self.line(&format!("import public \"{}\";", escaped(path))));
+            file.option_imports.iter().for_each(|path| self.line(&format!("import option \"{}\";", escaped(path))));
         }
         if !file.options.is_empty() {
             self.text.push('\n');
@@ -128,7 +132,7 @@ impl Printer {
     }
 
     fn message(&mut self, message: &Message) {
-        let mut head = self.open(&format!("message {}", message.name));
+        let mut head = self.open(&format!("{}message {}", message.visibility.prefix(), message.name));
         self.items(&mut head, &message.reserved, |printer, reserved| printer.reserved(reserved));
         self.items(&mut head, &message.options, Self::option);
         self.items(&mut head, &message.fields, Self::field);
@@ -159,7 +163,7 @@ impl Printer {
     }
 
     fn enumeration(&mut self, one: &Enum) {
-        let mut head = self.open(&format!("enum {}", one.name));
+        let mut head = self.open(&format!("{}enum {}", one.visibility.prefix(), one.name));
         if !one.reserved.is_empty() || one.options.is_printed() || !one.constants.is_empty() {
             self.part(&mut head);
             self.within(|printer| {
@@ -208,6 +212,7 @@ impl Printer {
             .iter()
             .map(|item| match item {
                 Reserved::Tags(tags) => tags_text(*tags),
+                Reserved::Name(name) if self.is_edition && is_identifier(name) => name.clone(),
                 Reserved::Name(name) => format!("\"{}\"", escaped(name)),
             })
             .collect();
@@ -237,6 +242,11 @@ impl Printer {
         self.within(|printer| rpc.options.iter().for_each(|option| printer.option(option)));
         self.line("};");
     }
+}
+
+fn is_identifier(name: &str) -> bool {
+    name.starts_with(|first: char| !first.is_ascii_digit())
+        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
 pub(super) fn flow_text(flow: &Flow) -> String {

@@ -6,12 +6,15 @@ use super::descriptor::{
     EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor, MethodDescriptor, ServiceDescriptor,
 };
 use super::from_descriptor::TYPES;
-use super::from_options::{CONSTANT, ENUM, FIELD, FILE, MESSAGE, METHOD, SERVICE};
+use super::from_options::{CONSTANT, ENUM, FIELD, FILE, MESSAGE, METHOD, ONEOF, SERVICE};
 use super::link::Linker;
 use super::model::{Enum, Extend, Field, File, Label, Message, Reserved, Service, Syntax, Type};
 use super::scope::Scope;
 use super::to_options::{Named, encode_extension_range};
 use super::type_name::{Written, read};
+
+/// The number of `TYPE_GROUP`.
+const TYPE_GROUP: i32 = 10;
 
 /// The number of `TYPE_MESSAGE`.
 pub(super) const TYPE_MESSAGE: i32 = 11;
@@ -26,7 +29,8 @@ pub(super) fn build(name: &str, file: &File, linker: &Linker<'_>, is_there: impl
     let mut descriptor = FileDescriptor {
         name: name.to_owned(),
         package: file.package.clone(),
-        syntax: file.syntax.map(Syntax::name),
+        syntax: file.syntax.map(|syntax| syntax.edition().map_or(syntax.name(), |_| "editions")),
+        edition: file.syntax.and_then(Syntax::edition),
         messages: file.types.iter().filter_map(Type::message).map(|message| builder.message(message)).collect(),
         enums: file.types.iter().filter_map(Type::as_enum).map(enumeration).collect(),
         services: file.services.iter().map(service).collect(),
@@ -75,7 +79,7 @@ impl Builder<'_, '_> {
                 let field = self.in_oneof(field, descriptor.oneofs.len());
                 descriptor.fields.push(field);
             }
-            descriptor.oneofs.push(oneof.name.clone());
+            descriptor.oneofs.push((oneof.name.clone(), Named::new(&oneof.options).encode(ONEOF, None)));
         }
         for field in message.fields.iter().filter(|field| !in_oneofs.contains(field.name.as_str())) {
             self.add_field(&mut descriptor, field);
@@ -123,7 +127,7 @@ impl Builder<'_, '_> {
         }
         if field.label == Some(Label::Optional) && self.syntax == Some(Syntax::Proto3) {
             let descriptor = self.in_oneof(field, message.oneofs.len());
-            message.oneofs.push(format!("_{}", field.name));
+            message.oneofs.push((format!("_{}", field.name), None));
             message.fields.push(FieldDescriptor { proto3_optional: true, ..descriptor });
             return;
         }
@@ -136,12 +140,14 @@ impl Builder<'_, '_> {
         FieldDescriptor {
             name: field.name.clone(),
             number: field.tag,
-            label: field.label.map(|label| match label {
-                Label::Optional => 1,
-                Label::Required => 2,
-                Label::Repeated => 3,
+            label: field.label.or(self.syntax.and_then(Syntax::edition).map(|_| Label::Optional)).map(|label| {
+                match label {
+                    Label::Optional => 1,
+                    Label::Required => 2,
+                    Label::Repeated => 3,
+                }
             }),
-            kind,
+            kind: if field.is_delimited { Some(TYPE_GROUP) } else { kind },
             type_name,
             default: field.default.clone(),
             json_name: field.json_name.clone(),

@@ -3,18 +3,19 @@
 use std::collections::HashMap;
 
 use super::descriptor::Options;
-use super::from_options::{Known, META, OptionType, VERIFICATION};
-use super::option::{Entries, Opt, OptionValue, is_true, merged};
+use super::from_options::{EXTENSION_RANGE, Known, META, OptionType};
+use super::option::{Entries, Opt, OptionValue, features_of, is_true, merged};
 use super::wire::Writer;
 
 /// The options of one statement by name, merged.
 pub(super) struct Named<'a> {
     values: HashMap<&'a str, OptionValue>,
+    written: &'a [Opt],
 }
 
 impl<'a> Named<'a> {
     pub(super) fn new(options: &'a [Opt]) -> Self {
-        Self { values: merged(options) }
+        Self { values: merged(options), written: options }
     }
 
     pub(super) fn is_true(&self, name: &str) -> bool {
@@ -26,11 +27,9 @@ impl<'a> Named<'a> {
         if self.values.is_empty() {
             return None;
         }
-        let mut by_number: Vec<&Known> = known.iter().collect();
-        by_number.sort_by_key(|(_, number, _)| *number);
         let mut writer = Writer::default();
-        for one in by_number {
-            self.encode_known(&mut writer, *one);
+        for one in by_number(known) {
+            self.encode_known(&mut writer, one);
         }
         if let Some(meta) = meta.and_then(|name| self.values.get(name)).and_then(meta_record) {
             writer.record(META, &meta);
@@ -39,17 +38,51 @@ impl<'a> Named<'a> {
     }
 
     fn encode_known(&self, writer: &mut Writer, (name, number, kind): Known) {
-        let Some(value) = self.values.get(name) else { return };
-        match kind {
-            OptionType::Text => writer.text(number, &value.plain()),
-            OptionType::Flag => writer.flag(number, is_true(value)),
-            OptionType::Enum(values) => {
-                let word = value.plain();
-                if let Some((_, value)) = values.iter().find(|known| known.0 == word) {
-                    writer.int(number, *value);
-                }
+        if name == "features" && self.written.iter().any(Opt::is_features) {
+            let entries = features_of(self.written).into_iter().rev().map(|(name, value)| (name, value.clone()));
+            encode_value(writer, number, kind, &OptionValue::Map(entries.collect()));
+        } else if let OptionType::Repeated(_) = kind {
+            for option in self.written.iter().filter(|option| option.name == name) {
+                encode_value(writer, number, kind, &option.value);
+            }
+        } else if let Some(value) = self.values.get(name) {
+            encode_value(writer, number, kind, value);
+        }
+    }
+}
+
+fn by_number(known: &[Known]) -> Vec<Known> {
+    let mut sorted = known.to_vec();
+    sorted.sort_by_key(|(_, number, _)| *number);
+    sorted
+}
+
+fn encode_value(writer: &mut Writer, number: u32, kind: OptionType, value: &OptionValue) {
+    match (kind, value) {
+        (OptionType::Text, _) => writer.text(number, &value.plain()),
+        (OptionType::Flag, _) => writer.flag(number, is_true(value)),
+        (OptionType::Enum(values), _) => {
+            let word = value.plain();
+            if let Some((_, value)) = values.iter().find(|known| known.0 == word) {
+                writer.int(number, *value);
             }
         }
+        (OptionType::Literal(members), OptionValue::Map(entries)) => {
+            let mut record = Writer::default();
+            for (name, number, kind) in by_number(members) {
+                if let Some(value) = entry(entries, name) {
+                    encode_value(&mut record, number, kind, value);
+                }
+            }
+            writer.record(number, &record);
+        }
+        (OptionType::Literal(_), _) => {}
+        (OptionType::Repeated(kind), OptionValue::List(items)) => {
+            for item in items {
+                encode_value(writer, number, *kind, item);
+            }
+        }
+        (OptionType::Repeated(kind), _) => encode_value(writer, number, *kind, value),
     }
 }
 
@@ -67,7 +100,10 @@ pub(super) fn encode_extension_range(options: &[Opt]) -> Vec<u8> {
             }
         }
     }
-    Named::new(options).encode_known(&mut writer, VERIFICATION);
+    let named = Named::new(options);
+    for &known in EXTENSION_RANGE {
+        named.encode_known(&mut writer, known);
+    }
     writer.into_bytes()
 }
 

@@ -14,6 +14,7 @@ pub(super) fn without_extensions(file: &File) -> File {
         services: file.services.iter().map(service).collect(),
         imports: file.imports.clone(),
         public_imports: file.public_imports.clone(),
+        option_imports: file.option_imports.clone(),
         package: file.package.clone(),
         syntax: file.syntax,
     }
@@ -41,6 +42,7 @@ fn message(message: &Message) -> Message {
         extends: Section::default(),
         reserved: message.reserved.clone(),
         name: message.name.clone(),
+        visibility: message.visibility,
     }
 }
 
@@ -51,7 +53,7 @@ fn enumeration(one: &Enum) -> Enum {
     }
     // The line end before the options stays without them.
     let options = Section { place_kept: one.options.is_printed(), items: kept(&one.options.items) };
-    Enum { options, constants, name: one.name.clone(), reserved: one.reserved.clone() }
+    Enum { visibility: one.visibility, options, constants, name: one.name.clone(), reserved: one.reserved.clone() }
 }
 
 fn fields(fields: &[Field]) -> Vec<Field> {

@@ -100,6 +100,12 @@ impl Registry {
                 read = populated;
             }
         }
+        if found.is_none()
+            && let Some(earlier) =
+                Box::pin(self.find_without_features(&read.state, incoming, normalize, wanted)).await?
+        {
+            (read, found) = (earlier.0, Some(earlier.1));
+        }
         if let Some(found) = found {
             if found.state.is_disabled() && !options.deleted {
                 return Err(Disabled::Version(subject.clone(), found.version).into());

@@ -1,6 +1,7 @@
 //! The version that already has the content of a registration (rest-api.md §6.1 B).
 
 use super::evidence::Evidence;
+use super::prepared_schema::PreparedSchema;
 use super::registration::Registration;
 use crate::protocol::SubjectState;
 use crate::retry::{Stop, confirm};
@@ -35,6 +36,26 @@ impl Registry {
         }
         let Some(found) = found else { return Ok(None) };
         self.existing_answer(read, &found, options).await.map(Some)
+    }
+
+    /// The answer for a version that an earlier release made of the descriptor of the request; `None` if there is none.
+    pub(super) async fn existing_without_features(
+        &self,
+        read: &ContentRead,
+        prepared: &PreparedSchema,
+        request: &SchemaRequest,
+        options: &RegisterOptions,
+    ) -> Result<Option<Registered>, Stop> {
+        if request.version != 0 {
+            return Ok(None);
+        }
+        let wanted = Wanted { among: Among::Live, id: request.id };
+        let earlier = self.find_without_features(&read.state, &prepared.incoming, prepared.normalize, wanted).await?;
+        let Some((read, found)) = earlier else { return Ok(None) };
+        if let Some(version) = read.disabled_equal(Some(&found)) {
+            return Err(self.disabled_content(&read.state, &prepared.incoming.resolved, version).await);
+        }
+        self.existing_answer(&read, &found, options).await.map(Some)
     }
 
     /// Refuses a content that equals that of a disabled version, also if the request would make a new version of it. `found` is

@@ -129,6 +129,11 @@ impl Registry {
             }
         }
 
+        if let Some(existing) = Box::pin(self.existing_without_features(&read, prepared, request, options)).await? {
+            self.confirm_latest(resolved).await?;
+            return Ok(existing);
+        }
+
         // Takes the lock if it is free. If not, this attempt ends; the next one waits for the lock and reads again. A dry run
         // writes nothing, so it needs no lock.
         confirm(options.dry_run || claims.lock.try_hold())?;

@@ -5,8 +5,9 @@ use super::candidate::Candidate;
 use super::references::Resolved;
 use crate::error::Posted;
 use crate::{InvalidSchema, Limit, Registry, RegistryError, SchemaRequest};
-use registrar_formats::{SchemaError, Strictness, extent};
+use registrar_formats::{SchemaError, Strictness, extent, protobuf};
 use registrar_model::{Reference, SchemaContent, SchemaId, SchemaType, Subject};
+use registrar_settings::declared::REGISTRAR_PROTOBUF_EDITIONS;
 use std::sync::Arc;
 
 /// A request's schema with its references resolved, not yet parsed.
@@ -50,6 +51,7 @@ impl Registry {
         let source = Source::new(content, std::mem::take(&mut resolved.texts), Arc::clone(&self.schemas));
         let incoming = IncomingSchema { subject: subject.clone(), version, id, schema_type, source, resolved };
         self.check_extent(&incoming)?;
+        self.check_edition(&incoming)?;
         self.admit(incoming.bytes()).await;
         Ok(incoming)
     }
@@ -72,6 +74,19 @@ impl Registry {
         Ok(())
     }
 
+    /// Confluent's Java client parses stored texts, and cannot read an `edition` line.
+    fn check_edition(&self, incoming: &IncomingSchema) -> Result<(), RegistryError> {
+        if incoming.schema_type != SchemaType::Protobuf {
+            return Ok(());
+        }
+        match protobuf::refuse_edition(&incoming.source.content.text) {
+            Err(error) if !self.settings.values.get(&REGISTRAR_PROTOBUF_EDITIONS) => {
+                Err(incoming.unparsable(format!("{error} (see the setting REGISTRAR_PROTOBUF_EDITIONS)")))
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// `AVRO` if a request names no type. A type that this server does not offer is unknown.
     pub(crate) fn schema_type(&self, name: Option<&str>) -> Result<SchemaType, RegistryError> {
         let Some(name) = name else { return Ok(SchemaType::Avro) };
@@ -89,6 +104,12 @@ impl IncomingSchema {
     /// The same schema with another text.
     pub(crate) fn with_text(self, text: &str) -> Self {
         Self { source: self.source.with_text(text.to_owned()), ..self }
+    }
+
+    /// A descriptor as earlier releases stored it; `None` if that makes no difference.
+    pub(super) fn without_features(&self) -> Option<Self> {
+        let descriptor = (self.schema_type == SchemaType::Protobuf).then_some(&self.source.content.text)?;
+        protobuf::text_without_features(descriptor).map(|text| self.clone().with_text(&text))
     }
 
     /// Parses and hashes.

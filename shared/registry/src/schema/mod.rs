@@ -9,6 +9,7 @@ mod incoming_schema;
 mod references;
 mod stored;
 mod validation;
+mod without_features;
 
 pub(crate) use cache::SchemaCache;
 pub(crate) use candidate::{Candidate, Contract, Numbering};

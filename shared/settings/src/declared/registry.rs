@@ -22,6 +22,9 @@ settings! {
     /// Oneofs of Protobuf are compared as in the newest source of Confluent's server, or with `8.1.1` as in its releases up to 8.3.1.
     REGISTRAR_PROTOBUF_RULES: Choice = Choice { default: "newest", words: &["newest", "8.1.1"] };
 
+    /// A Protobuf text may begin with `edition = "2023";` or `"2024"`. Confluent's Java client cannot read such a schema.
+    REGISTRAR_PROTOBUF_EDITIONS: Boolean = Boolean { default: false };
+
     /// Modes can be changed.
     REGISTRAR_MODE_MUTABILITY: Boolean = Boolean { default: true }, confluent("mode.mutability");
 

@@ -3,8 +3,8 @@
 use super::delete::LookupAfter;
 use super::lookup::{Lookup, SEVERAL};
 use super::row::{
-    BODY, CREATED_AT_REVISION, CREATED_BY, DELETED, DISCRIMINATOR, EQUALITY, GUID, HASH, ID, IN_SHARE, INLINED, NUMBER,
-    REFS_REVISION, TARGETS, Target, WRITTEN, encode_discriminator,
+    BODY, CREATED_AT_REVISION, CREATED_BY, DELETED, DISCRIMINATOR, EQUALITY, GUID, HASH, ID, IN_SHARE, INLINED,
+    KEEPS_FEATURES, NUMBER, REFS_REVISION, TARGETS, Target, WRITTEN, encode_discriminator,
 };
 use super::state;
 use crate::Gauge;
@@ -162,6 +162,7 @@ fn write_row(plan: &mut Plan, new: &NewVersion<'_>, in_share: bool) {
     for (name, value) in optional {
         edits.push(value.map_or(Edit::Remove(name), |bytes| Edit::Set(name, binary(bytes))));
     }
+    edits.extend((new.schema_type == SchemaType::Protobuf).then_some(Edit::Set(KEEPS_FEATURES, Value::Flag(true))));
     edits.extend(new.overwritten.into_iter().flat_map(|_| state::edits(DatedState::Enabled)));
     let guards = new.overwritten.map(|old| no_new_pin(&old.row)).unwrap_or_default();
     plan.push(Key::Version(new.seen.subject.clone(), new.version), Change::Update(edits), guards);

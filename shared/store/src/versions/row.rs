@@ -20,6 +20,7 @@ pub(crate) const DELETED: &str = "dl";
 pub(crate) const CREATED_AT_REVISION: &str = "bn";
 pub(crate) const CREATED_BY: &str = "cb";
 pub(crate) const IN_SHARE: &str = "sd";
+pub(crate) const KEEPS_FEATURES: &str = "kf";
 pub(crate) const REFS_REVISION: &str = "rx";
 pub(crate) const WRITTEN: &str = "ts";
 pub(crate) const TARGETS: &str = "rt";
@@ -54,6 +55,8 @@ pub struct VersionRow {
     pub intent: Option<IntentId>,
     /// Whether its use of the id is counted in a share.
     pub in_share: bool,
+    /// Whether it is Protobuf, and was written by a release that stores the features of descriptors.
+    pub keeps_features: bool,
     /// Grows after each new pin on this version. With 0, nothing refers to it.
     pub refs_revision: u64,
     /// When it was written, in milliseconds since the epoch.
@@ -92,6 +95,7 @@ impl VersionRow {
             guid: Guid(item.digest(GUID)?),
             id: schema_id(&item, ID)?,
             intent: IntentId::decode(&item)?,
+            keeps_features: item.flag(KEEPS_FEATURES)?,
             targets: item.optional_binary(TARGETS)?.map(decode_targets).transpose()?.unwrap_or_default(),
             refs_revision: item.count(REFS_REVISION)?,
             state: state::decode(&item)?,

@@ -1,0 +1,88 @@
+//! Texts with an `edition` line, and descriptors as earlier releases stored them (protobuf-canonical.md).
+
+use super::from_options::{FEATURE_SET, OptionType};
+use super::lex::Reader;
+use super::model::{File, Syntax, Type};
+use super::option::{Opt, features_of};
+use super::{from_descriptor, text};
+use crate::SchemaError;
+
+/// Features of the edition 2024 that only a compiler looks at.
+const FOR_COMPILERS: [&str; 2] = ["enforce_naming_style", "default_symbol_visibility"];
+
+/// The options of descriptors that 0.1.0 and 0.2.0 did not store.
+const ONCE_DROPPED: [&str; 4] = ["features", "targets", "edition_defaults", "feature_support"];
+
+/// Refuses a text that begins with an `edition` line, in the words of Confluent's registry.
+pub fn refuse_edition(text: &str) -> Result<(), SchemaError> {
+    let mut reader = Reader::new(text);
+    if !reader.word().is_ok_and(|word| word == "edition") {
+        return Ok(());
+    }
+    Err(SchemaError::new(format!("Could not parse Protobuf - {}", reader.error("edition is not currently supported"))))
+}
+
+/// Returns the text that 0.1.0 and 0.2.0 stored for the base64 of a descriptor. `None` if they lost nothing, or if it is no
+/// descriptor.
+pub fn text_without_features(descriptor: &str) -> Option<String> {
+    let mut file = from_descriptor::read(descriptor).ok()?;
+    if !file.option_lists().into_iter().flatten().any(was_dropped) {
+        return None;
+    }
+    let mut lists = vec![&mut file.options];
+    lists.extend(file.extends.items.iter_mut().flat_map(|extend| &mut extend.fields).map(|field| &mut field.options));
+    for service in &mut file.services {
+        lists.push(&mut service.options);
+        lists.extend(service.rpcs.iter_mut().map(|rpc| &mut rpc.options));
+    }
+    let mut waiting: Vec<&mut Type> = file.types.iter_mut().collect();
+    while let Some(one) = waiting.pop() {
+        match one {
+            Type::Enum(one) => {
+                lists.push(&mut one.options.items);
+                lists.extend(one.constants.iter_mut().map(|constant| &mut constant.options));
+            }
+            Type::Message(message) => {
+                lists.push(&mut message.options);
+                lists.extend(message.extensions.iter_mut().map(|range| &mut range.options));
+                let extended = message.extends.items.iter_mut().flat_map(|extend| &mut extend.fields);
+                lists.extend(message.fields.iter_mut().chain(extended).map(|field| &mut field.options));
+                for oneof in &mut message.oneofs.items {
+                    lists.push(&mut oneof.options);
+                    lists.extend(oneof.fields.iter_mut().map(|field| &mut field.options));
+                }
+                waiting.extend(&mut message.types);
+            }
+        }
+    }
+    for options in lists {
+        options.retain(|option| !was_dropped(option));
+    }
+    text::print(&file).ok()
+}
+
+fn was_dropped(option: &Opt) -> bool {
+    ONCE_DROPPED.contains(&option.name.as_str())
+}
+
+/// Refuses a feature of an edition that does not exist, since a misspelt one would be taken for its default.
+pub(super) fn check_features(file: &File) -> Result<(), SchemaError> {
+    if file.syntax.and_then(Syntax::edition).is_none() {
+        return Ok(());
+    }
+    for (name, value) in file.option_lists().into_iter().flat_map(features_of) {
+        let value = value.plain();
+        match FEATURE_SET.iter().find(|known| known.0 == name) {
+            Some((.., OptionType::Enum(values))) if values.iter().all(|known| known.0 != value) => {
+                let known: Vec<&str> = values.iter().map(|known| known.0).collect();
+                return Err(SchemaError::new(format!("features.{name} must be {}, not {value}", known.join(" or "))));
+            }
+            // Brackets name a feature of one programming language.
+            None if !name.starts_with('[') && !FOR_COMPILERS.contains(&name.as_str()) => {
+                return Err(SchemaError::new(format!("there is no feature {name}")));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,153 @@
+//! The features of editions, resolved for each field (protobuf-diff-rules.md).
+//!
+//! A stored descriptor has no `edition` line, so a file without a syntax line that has features is read as the edition 2023.
+
+use super::link::Linker;
+use super::model::{Extend, Field, File, Label, Message, Syntax, Type};
+use super::names::is_map_entry;
+use super::option::{Opt, OptionValue, features_of};
+use super::scope::Scope;
+use super::type_name::{Written, read};
+
+/// What a file with applied features is for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// Every singular field has a label, because a change of labels counts only where both are written.
+    Comparison,
+    /// Only proto3 can say that a field has no presence, so a file with such a field becomes proto3.
+    Wire,
+}
+
+/// The features that decide how a field is written. The default is that of the editions 2023 and 2024.
+#[derive(Clone, Copy, Default)]
+struct Resolved {
+    presence: Presence,
+    is_expanded: bool,
+    is_delimited: bool,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Presence {
+    #[default]
+    Explicit,
+    Implicit,
+    Required,
+}
+
+impl Resolved {
+    /// The features of an element with these options, within the element that has `self`.
+    fn with(mut self, options: &[Opt]) -> Self {
+        for (name, value) in features_of(options) {
+            match (name.as_str(), value.plain().as_str()) {
+                ("field_presence", "IMPLICIT") => self.presence = Presence::Implicit,
+                ("field_presence", "LEGACY_REQUIRED") => self.presence = Presence::Required,
+                ("field_presence", _) => self.presence = Presence::Explicit,
+                ("repeated_field_encoding", value) => self.is_expanded = value == "EXPANDED",
+                ("message_encoding", value) => self.is_delimited = value == "DELIMITED",
+                _ => {}
+            }
+        }
+        self
+    }
+}
+
+/// Whether features decide how the messages of a file are written.
+pub(super) fn apply_to(file: &File) -> bool {
+    match file.syntax {
+        Some(syntax) => syntax.edition().is_some(),
+        None => file.option_lists().into_iter().flatten().any(Opt::is_features),
+    }
+}
+
+/// The file with its features written as labels, `packed` and [`Field::is_delimited`].
+pub(super) fn applied(file: &File, linker: &Linker<'_>, purpose: Purpose) -> File {
+    let mut file = file.clone();
+    if !apply_to(&file) {
+        return file;
+    }
+    let scope = Scope::of_package(file.package.as_deref().unwrap_or_default());
+    // In proto3 every enum begins with 0. Another file stays proto2: writing a zero value changes no reader's result.
+    let mut enums = file.all_types().into_iter().filter_map(Type::as_enum);
+    let may_be_proto3 = enums.all(|one| one.constants.first().is_some_and(|first| first.number == 0));
+    let mut applier =
+        Applier { linker, scope, drops_labels: purpose == Purpose::Wire && may_be_proto3, has_dropped: false };
+    let features = Resolved::default().with(&file.options);
+    applier.types(&mut file.types, features);
+    applier.extends(&mut file.extends.items, features);
+    file.syntax = Some(if applier.has_dropped { Syntax::Proto3 } else { Syntax::Proto2 });
+    file
+}
+
+struct Applier<'l, 'a> {
+    linker: &'l Linker<'a>,
+    scope: Scope,
+    /// Whether a field without presence loses its label, and whether one has.
+    drops_labels: bool,
+    has_dropped: bool,
+}
+
+impl Applier<'_, '_> {
+    fn types(&mut self, types: &mut [Type], around: Resolved) {
+        for one in types {
+            match one {
+                // Keys and values of maps are written in one way, whatever the features.
+                Type::Message(entry) if is_map_entry(entry) => {
+                    entry.fields.iter_mut().for_each(|field| field.label = None);
+                }
+                Type::Message(message) => self.message(message, around),
+                Type::Enum(_) => {}
+            }
+        }
+    }
+
+    fn message(&mut self, message: &mut Message, around: Resolved) {
+        let features = around.with(&message.options);
+        self.scope.enter(&message.name);
+        for field in &mut message.fields {
+            self.field(field, features);
+        }
+        for oneof in &mut message.oneofs.items {
+            let features = features.with(&oneof.options);
+            for field in &mut oneof.fields {
+                self.field(field, Resolved { presence: Presence::Explicit, ..features });
+                field.label = None;
+            }
+        }
+        self.extends(&mut message.extends.items, features);
+        self.types(&mut message.types, features);
+        self.scope.leave();
+    }
+
+    fn extends(&mut self, extends: &mut [Extend], around: Resolved) {
+        for field in extends.iter_mut().flat_map(|extend| &mut extend.fields) {
+            self.field(field, Resolved { presence: Presence::Explicit, ..around });
+        }
+    }
+
+    fn field(&mut self, field: &mut Field, around: Resolved) {
+        let features = around.with(&field.options);
+        let is_message = match read(&field.type_name) {
+            Ok(Written::Scalar(_)) => false,
+            Ok(Written::Name(name)) => match self.linker.resolve_type(&self.scope, name) {
+                Some((_, info)) if !info.is_map => !info.is_enum(),
+                _ => return,
+            },
+            Ok(Written::Map { .. }) | Err(_) => return,
+        };
+        field.is_delimited = is_message && features.is_delimited;
+        match (field.label, features.presence) {
+            (Some(Label::Repeated), _) => {
+                let is_packable = !is_message && !matches!(field.type_name.as_str(), "string" | "bytes");
+                // It comes first, so that a `packed` that is written wins.
+                let packed = Opt::known("packed", OptionValue::boolean(!features.is_expanded));
+                field.options.splice(..0, is_packable.then_some(packed));
+            }
+            (Some(Label::Required), _) | (_, Presence::Required) => field.label = Some(Label::Required),
+            (_, Presence::Implicit) if self.drops_labels && !is_message => {
+                field.label = None;
+                self.has_dropped = true;
+            }
+            _ => field.label = Some(Label::Optional),
+        }
+    }
+}
