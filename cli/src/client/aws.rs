@@ -3,12 +3,16 @@
 use super::network::{checked_url, https_client, timeout};
 use super::profile::{Profile, Setting, variable};
 use crate::failure::Failure;
-use aws_config::{BehaviorVersion, Region};
+use aws_config::{BehaviorVersion, Region, SdkConfig};
 use registrar_client::{AwsReader, Signer};
-use registrar_net::aws::{endpoint, sdk_client};
-use registrar_net::{ClientOptions, Trust};
+use registrar_net::aws::sdk_client;
+use registrar_net::{AwsEndpoint, ClientOptions, Trust};
 
 pub(super) async fn signer(service: &str, profile: &Profile) -> Result<Signer, String> {
+    signer_of(service, &load(profile).await?, profile)
+}
+
+async fn load(profile: &Profile) -> Result<SdkConfig, String> {
     let options = ClientOptions::new(Trust::System.unless_aws_bundle(variable)?, timeout(profile)?);
     let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(sdk_client(options));
     if let Some(region) = profile.get(Setting::Sigv4Region) {
@@ -17,16 +21,18 @@ pub(super) async fn signer(service: &str, profile: &Profile) -> Result<Signer, S
     if let Some(name) = profile.get(Setting::Sigv4Profile) {
         loader = loader.profile_name(name);
     }
-    let config = loader.load().await;
+    Ok(Box::pin(loader.load()).await)
+}
+
+fn signer_of(service: &str, config: &SdkConfig, profile: &Profile) -> Result<Signer, String> {
     let region = config.region().ok_or_else(|| profile.missing(Setting::Sigv4Region))?.to_string();
     Ok(Signer::new(service, region, config.credentials_provider().ok_or("no source of AWS credentials")?))
 }
 
 pub(crate) async fn aws_reader(service: &str, profile: Profile) -> Result<AwsReader, Failure> {
     let profile = profile.with(Setting::CaFile, variable("AWS_CA_BUNDLE").as_deref());
-    let signer = Box::pin(signer(service, &profile)).await?;
-    let given =
-        variable(&format!("AWS_ENDPOINT_URL_{}", service.to_uppercase())).or_else(|| variable("AWS_ENDPOINT_URL"));
-    let url = checked_url(&given.unwrap_or_else(|| endpoint(service, &signer.region)))?;
+    let config = load(&profile).await?;
+    let signer = signer_of(service, &config, &profile)?;
+    let url = checked_url(&AwsEndpoint::from_sdk(service, &config).resolve(service, &signer.region))?;
     Ok(AwsReader::new(https_client(&profile, std::slice::from_ref(&url))?, url, signer))
 }

@@ -7,21 +7,23 @@ use aws_sdk_dynamodb::config::retry::RetryConfig;
 use aws_sdk_dynamodb::config::timeout::TimeoutConfig;
 use aws_sdk_dynamodb::config::{BehaviorVersion, Config, Region, StalledStreamProtectionConfig};
 use aws_smithy_runtime_api::client::http::SharedHttpClient;
+use registrar_net::AwsEndpoint;
 use registrar_store::Runtime;
 use std::time::Duration;
 
 /// One attempt at one call: a lost packet must not use up the time of the request.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const DEFAULT_REGION: &str = "us-east-1";
 
 /// Where the table is and how to get there.
 #[derive(Clone, Debug, Default)]
 pub struct Connection {
     /// The table's name.
     pub table: String,
-    /// Another endpoint than the region's.
-    pub endpoint: Option<String>,
-    /// The region; `us-east-1` if it is absent, which makes sense only with an explicit endpoint.
+    /// Which endpoint of the region is used, or another address.
+    pub endpoint: AwsEndpoint,
+    /// The region. If it is absent, a warning says which one is used.
     pub region: Option<String>,
     /// The credentials. Without them, calls are refused before they are sent.
     pub credentials: Option<SharedCredentialsProvider>,
@@ -39,7 +41,7 @@ impl DynamoDb {
             .build();
         let mut config = Config::builder()
             .behavior_version(BehaviorVersion::latest())
-            .region(Region::new(connection.region.unwrap_or_else(|| "us-east-1".to_owned())))
+            .region(Region::new(connection.region.unwrap_or_else(default_region)))
             .http_client(http_client)
             // The store makes all retries: the SDK knows neither the deadline nor cancelled transactions.
             .retry_config(RetryConfig::disabled())
@@ -47,8 +49,15 @@ impl DynamoDb {
             .stalled_stream_protection(StalledStreamProtectionConfig::disabled())
             .sleep_impl(runtime.sleep.clone())
             .time_source(runtime.clock.clone());
-        if let Some(endpoint) = connection.endpoint {
-            config = config.endpoint_url(endpoint);
+        let AwsEndpoint { url, use_fips, use_dual_stack, account_id_mode } = connection.endpoint;
+        if let Some(url) = url {
+            // The SDK refuses every call if it gets an address together with the other settings.
+            config = config.endpoint_url(url);
+        } else {
+            config = config.use_fips(use_fips).use_dual_stack(use_dual_stack);
+            config.set_account_id_endpoint_mode(account_id_mode.and_then(|mode| {
+                mode.parse().inspect_err(|error| tracing::warn!(%error, "AWS_ACCOUNT_ID_ENDPOINT_MODE is ignored")).ok()
+            }));
         }
         if let Some(credentials) = connection.credentials {
             config = config.credentials_provider(credentials);
@@ -59,5 +68,67 @@ impl DynamoDb {
     /// The client of the SDK, for calls that the registry does not make.
     pub const fn client(&self) -> &Client {
         &self.client
+    }
+}
+
+fn default_region() -> String {
+    tracing::warn!(
+        "no AWS region is set, so {DEFAULT_REGION} is used; set AWS_REGION, a region in the profile, or --region"
+    );
+    DEFAULT_REGION.to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use aws_credential_types::Credentials;
+    use aws_smithy_runtime_api::client::http::{
+        HttpConnector, HttpConnectorFuture, SharedHttpConnector, http_client_fn,
+    };
+    use aws_smithy_runtime_api::client::orchestrator::HttpRequest;
+    use aws_smithy_runtime_api::client::result::ConnectorError;
+    use std::sync::{Arc, OnceLock};
+
+    /// Notes the address of a request, and sends nothing.
+    #[derive(Clone, Debug, Default)]
+    struct Addressed(Arc<OnceLock<String>>);
+
+    impl HttpConnector for Addressed {
+        fn call(&self, request: HttpRequest) -> HttpConnectorFuture {
+            self.0.get_or_init(|| request.uri().to_owned());
+            HttpConnectorFuture::ready(Err(ConnectorError::user("not sent".into())))
+        }
+    }
+
+    async fn address(region: &str, endpoint: AwsEndpoint) -> String {
+        let noted = Addressed::default();
+        let connector = SharedHttpConnector::new(noted.clone());
+        let credentials =
+            Credentials::builder().access_key_id("test").secret_access_key("test").account_id("111122223333");
+        let connection = Connection {
+            table: "schemas".to_owned(),
+            endpoint,
+            region: Some(region.to_owned()),
+            credentials: Some(SharedCredentialsProvider::new(credentials.provider_name("test").build())),
+            http_client: Some(http_client_fn(move |_, _| connector.clone())),
+        };
+        DynamoDb::connect(connection, &Runtime::system()).client().list_tables().send().await.unwrap_err();
+        noted.0.get().unwrap().clone()
+    }
+
+    #[tokio::test]
+    async fn the_settings_choose_the_endpoint() {
+        let plain = || AwsEndpoint { account_id_mode: Some("disabled".to_owned()), ..AwsEndpoint::default() };
+        let fips = || AwsEndpoint { use_fips: true, ..plain() };
+        for (region, endpoint, expected) in [
+            ("eu-west-1", AwsEndpoint::default(), "https://111122223333.ddb.eu-west-1.amazonaws.com/"),
+            ("eu-west-1", plain(), "https://dynamodb.eu-west-1.amazonaws.com/"),
+            ("us-east-2", fips(), "https://dynamodb-fips.us-east-2.amazonaws.com/"),
+            ("eu-west-1", AwsEndpoint { use_dual_stack: true, ..plain() }, "https://dynamodb.eu-west-1.api.aws/"),
+            ("eusc-de-east-1", plain(), "https://dynamodb.eusc-de-east-1.amazonaws.eu/"),
+            ("us-east-2", fips().unless(Some("http://127.0.0.1:1".to_owned())), "http://127.0.0.1:1/"),
+        ] {
+            assert_eq!(address(region, endpoint).await, expected);
+        }
     }
 }

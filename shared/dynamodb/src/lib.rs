@@ -14,6 +14,7 @@ mod write;
 pub use connect::Connection;
 pub use fault::{is_bad_certificate, is_missing_table};
 pub use item::from_sdk;
+pub use registrar_net::AwsEndpoint;
 pub use tls::Authorities;
 
 use aws_sdk_dynamodb::Client;

@@ -4,7 +4,7 @@ use aws_credential_types::Credentials;
 use bytes::Bytes;
 use http::Request;
 use registrar_net::aws::{self, CallError, Signing};
-use registrar_net::{Cause, ClientOptions, HttpsClient, NoResponse, Proxies, Trust, bad_aws_certificate};
+use registrar_net::{AwsEndpoint, Cause, ClientOptions, HttpsClient, NoResponse, Proxies, Trust, bad_aws_certificate};
 use registrar_store::Runtime;
 use serde_json::Value;
 use std::fmt;
@@ -28,8 +28,7 @@ pub(crate) struct AwsService {
 pub(crate) struct AwsClient {
     pub(crate) service: AwsService,
     pub(crate) region: String,
-    /// The endpoint, if it is not that of the region.
-    pub(crate) endpoint: Option<String>,
+    pub(crate) endpoint: AwsEndpoint,
     pub(crate) credentials: Credentials,
     pub(crate) trust: Trust,
     pub(crate) proxies: Proxies,
@@ -65,7 +64,7 @@ impl AwsClient {
         Ok(Self {
             service,
             region: lookup("AWS_REGION").or_else(|| lookup("AWS_DEFAULT_REGION")).ok_or("AWS_REGION is not set")?,
-            endpoint: lookup(service.endpoint_variable),
+            endpoint: AwsEndpoint::from_variables(service.name, lookup)?.unless(lookup(service.endpoint_variable)),
             credentials: credentials(lookup)?,
             trust: Trust::AmazonFirst.unless_aws_bundle(lookup)?,
             proxies: Proxies::read(lookup),
@@ -82,7 +81,7 @@ impl AwsClient {
     }
 
     pub(crate) fn endpoint(&self) -> String {
-        self.endpoint.clone().unwrap_or_else(|| aws::endpoint(self.service.name, &self.region))
+        self.endpoint.resolve(self.service.name, &self.region)
     }
 
     pub(crate) fn request(&self, operation: &str, body: &Value) -> Result<Request<Bytes>, String> {

@@ -13,7 +13,7 @@ use crate::{Front, keys, kms, settings, time};
 use aws_credential_types::provider::SharedCredentialsProvider;
 use aws_smithy_runtime_api::client::http::http_client_fn;
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
-use registrar_dynamodb::{Authorities, Connection, DynamoDb, is_bad_certificate};
+use registrar_dynamodb::{Authorities, AwsEndpoint, Connection, DynamoDb, is_bad_certificate};
 use registrar_http::{Access, CodecOptions, Pages, ServedPages, service, start_log};
 use registrar_identity::Issuers;
 use registrar_registry::Registry;
@@ -155,7 +155,9 @@ fn connection(lookup: &impl Fn(&str) -> Option<String>) -> Result<Connection, In
     let connector = Authorities::from_environment(lookup).map_err(InitError)?.connector();
     Ok(Connection {
         table: needed(lookup, declared::REGISTRAR_TABLE.name())?,
-        endpoint: lookup(declared::REGISTRAR_ENDPOINT.name()),
+        endpoint: AwsEndpoint::from_variables("dynamodb", lookup)
+            .map_err(InitError)?
+            .unless(lookup(declared::REGISTRAR_ENDPOINT.name())),
         region: [declared::REGISTRAR_REGION.name(), "AWS_REGION", "AWS_DEFAULT_REGION"].into_iter().find_map(lookup),
         credentials: Some(SharedCredentialsProvider::new(credentials)),
         http_client: Some(http_client_fn(move |_, _| connector.clone())),

@@ -4,6 +4,7 @@
 
 #[cfg(feature = "aws")]
 pub mod aws;
+mod aws_endpoint;
 mod client;
 mod connector;
 mod error;
@@ -11,6 +12,7 @@ mod proxy;
 mod stream;
 mod trust;
 
+pub use aws_endpoint::AwsEndpoint;
 pub use client::{ClientOptions, HttpsClient, ViaProxy};
 pub use error::{Cause, NoResponse, certificate_error, with_causes};
 pub use proxy::Proxies;

@@ -3,7 +3,7 @@
 use crate::trace::traced;
 use aws_config::{BehaviorVersion, Region};
 use aws_credential_types::provider::ProvideCredentials;
-use registrar_dynamodb::{Authorities, Connection, DynamoDb, is_missing_table};
+use registrar_dynamodb::{Authorities, AwsEndpoint, Connection, DynamoDb, is_missing_table};
 use registrar_store::{Deadline, Runtime, Store, StoreError, TimeLimit};
 use std::error::Error;
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use std::time::Duration;
 /// The time between two lines of the log while a table is being created.
 const ROUND: Duration = Duration::from_secs(15);
 
-/// Returns a client with credentials and region from the sources that the AWS command line uses. An error is one line.
+/// Returns a client with credentials, region and endpoint from the sources that the AWS command line uses. An error is one line.
 pub(crate) async fn connect(table: &str, endpoint: Option<String>, region: Option<String>) -> Result<DynamoDb, String> {
     let http_client = Authorities::from_environment(|name| std::env::var(name).ok())?.client();
     let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(http_client.clone());
@@ -26,6 +26,7 @@ pub(crate) async fn connect(table: &str, endpoint: Option<String>, region: Optio
         source.provide_credentials().await.map_err(|error| no_credentials(&error))?;
     }
     let region = config.region().map(ToString::to_string);
+    let endpoint = AwsEndpoint::from_sdk("dynamodb", &config).unless(endpoint);
     let connection =
         Connection { table: table.to_owned(), endpoint, region, credentials, http_client: Some(http_client) };
     Ok(DynamoDb::connect(connection, &Runtime::system()))

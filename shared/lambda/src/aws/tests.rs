@@ -40,7 +40,7 @@ pub(crate) fn client(service: AwsService, endpoint: &str) -> AwsClient {
     AwsClient {
         service,
         region: "eu-west-1".into(),
-        endpoint: Some(endpoint.into()),
+        endpoint: registrar_net::AwsEndpoint::default().unless(Some(endpoint.into())),
         credentials: Credentials::new("AKID", "secret", Some("session".into()), None, "test"),
         trust: Trust::AmazonFirst,
         proxies: Proxies::default(),

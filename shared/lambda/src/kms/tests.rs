@@ -46,7 +46,11 @@ async fn one_signed_request_a_key() {
 /// The signature is the one that botocore, AWS's own signer for Python, makes of the same request at the same time.
 #[test]
 fn the_signature_is_that_of_others() {
-    let kms = AwsClient { endpoint: None, runtime: registrar_harness::instant_runtime(1), ..kms("") };
+    let kms = AwsClient {
+        endpoint: registrar_net::AwsEndpoint::default(),
+        runtime: registrar_harness::instant_runtime(1),
+        ..kms("")
+    };
     let request = kms.request("Decrypt", &body("Q0lQSEVS")).unwrap();
     assert_eq!(request.headers()["x-amz-date"], "20240101T000000Z");
     let authorization = request.headers()["authorization"].to_str().unwrap();
@@ -125,6 +129,9 @@ fn endpoints() {
         ("us-gov-west-1", "https://kms.us-gov-west-1.amazonaws.com"),
         ("cn-north-1", "https://kms.cn-north-1.amazonaws.com.cn"),
     ] {
-        assert_eq!(AwsClient { region: region.into(), endpoint: None, ..kms("") }.endpoint(), expected);
+        assert_eq!(
+            AwsClient { region: region.into(), endpoint: registrar_net::AwsEndpoint::default(), ..kms("") }.endpoint(),
+            expected
+        );
     }
 }

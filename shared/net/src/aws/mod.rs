@@ -66,12 +66,6 @@ impl Refusal {
     }
 }
 
-/// Returns the URL of a service in a region.
-pub fn endpoint(service: &str, region: &str) -> String {
-    let suffix = if region.starts_with("cn-") { "amazonaws.com.cn" } else { "amazonaws.com" };
-    format!("https://{service}.{region}.{suffix}")
-}
-
 impl Signing<'_> {
     /// Adds the signature to a request that has its whole URL.
     pub fn sign(self, request: &mut Request<Bytes>) -> Result<(), String> {

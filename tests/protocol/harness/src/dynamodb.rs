@@ -13,7 +13,7 @@ use aws_sdk_dynamodb::config::{Credentials, SharedCredentialsProvider};
 use aws_smithy_http_client::Builder;
 use aws_smithy_http_client::tls::Provider;
 use aws_smithy_http_client::tls::rustls_provider::CryptoMode;
-use registrar_dynamodb::{Connection, DynamoDb, from_sdk};
+use registrar_dynamodb::{AwsEndpoint, Connection, DynamoDb, from_sdk};
 use registrar_store::Runtime;
 use registrar_store::table::{Address, Item};
 
@@ -47,7 +47,7 @@ fn connection() -> Connection {
     };
     Connection {
         table: TABLE.to_owned(),
-        endpoint,
+        endpoint: AwsEndpoint::default().unless(endpoint),
         region: Some(format!("test-{}-{number}", process::id())),
         credentials: Some(SharedCredentialsProvider::new(Credentials::new("test", "test", None, None, "test"))),
         http_client: Some(units::counting_units(connector::failing(http_client))),
