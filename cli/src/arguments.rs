@@ -54,11 +54,9 @@ fn checked(arguments: impl IntoIterator<Item = OsString>, environment: &Environm
     let matches = Cli::command().try_get_matches_from(arguments)?;
     let flags = matches.subcommand().map(|(_, matches)| setting_flags::typed(matches)).unwrap_or_default();
     let arguments = match Cli::from_arg_matches(&matches)?.command {
-        Command::Serve(command) => serve::options(&flags, environment).map(Box::new).map(if command.probe {
-            Arguments::Probe
-        } else {
-            Arguments::Serve
-        }),
+        Command::Serve(command) => serve::options(&command.with_ports(flags), environment)
+            .map(Box::new)
+            .map(if command.probe { Arguments::Probe } else { Arguments::Serve }),
         Command::Upgrade(_) => {
             upgrade::options(&flags, environment).map(|(place, configuration)| Arguments::Upgrade(place, configuration))
         }

@@ -33,7 +33,9 @@ def listed(http):
     subjects, all_subjects = (len({row["subject"] for row in rows}) for rows in (live, every))
     types = list({(row["subject"].startswith(":"), row["id"]): row.get("schemaType", "AVRO") for row in every}.values())
     return {"subjects": subjects, "deletedSubjects": all_subjects - subjects, "versions": len(live),
-            "deletedVersions": len(every) - len(live), "schemas": {kind: types.count(kind) for kind in TEXTS}, "needsRecount": False}
+            "deletedVersions": len(every) - len(live), "schemas": {kind: types.count(kind) for kind in TEXTS}, "needsRecount": False,
+            "total_schemas": len(types), "total_subjects": subjects, "total_versions": len(live),
+            "schemas_by_type": {kind: types.count(kind) for kind in TEXTS}}
 
 
 def verify(data, *flags):

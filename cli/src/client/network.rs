@@ -33,6 +33,12 @@ pub(super) async fn remote(profile: &Profile) -> Result<Remote, String> {
 /// Returns the first kind that the profile has.
 async fn credentials(profile: &Profile) -> Result<Option<Credentials>, String> {
     let key = profile.secret(Setting::ApiKeyFile, Setting::ApiKey)?;
+    if let Some((key, name)) = key.as_ref().zip(profile.get(Setting::ApiKeyHeader)) {
+        let name = name
+            .parse()
+            .map_err(|_| format!("{} is not the name of a header", profile.name_of(Setting::ApiKeyHeader)))?;
+        return Ok(Some(Credentials::Header(name, key.clone())));
+    }
     if let Some(token) = key.or_else(|| profile.get(Setting::BearerToken).map(str::to_owned)) {
         return Ok(Some(Credentials::Bearer(token)));
     }

@@ -3,7 +3,7 @@
 use crate::setting_flags;
 use clap::Args;
 use registrar_server::{Configuration, Environment, Flags, ServeOptions};
-use registrar_settings::About;
+use registrar_settings::{About, declared};
 
 #[derive(Debug, Args)]
 #[command(args = setting_flags::of(About::is_for_serve), after_help = after_help())]
@@ -11,6 +11,23 @@ pub(crate) struct Serve {
     /// Start no server; exit with 0 if the one with these settings is ready (with TLS: if it listens), else with 1
     #[arg(long)]
     pub(crate) probe: bool,
+    // The spellings of other registries, which docs/reference/compatibility.md lists.
+    #[arg(long, hide = true, conflicts_with = declared::REGISTRAR_LISTEN.name())]
+    port: Option<u16>,
+    #[arg(long, hide = true, conflicts_with = declared::REGISTRAR_METRICS_LISTEN.name())]
+    metrics_port: Option<u16>,
+}
+
+impl Serve {
+    /// Adds the addresses on loopback for which the ports stand.
+    pub(crate) fn with_ports(&self, mut flags: Flags) -> Flags {
+        let ports = [
+            (declared::REGISTRAR_LISTEN.name(), self.port),
+            (declared::REGISTRAR_METRICS_LISTEN.name(), self.metrics_port),
+        ];
+        flags.extend(ports.into_iter().filter_map(|(name, port)| Some((name, format!("127.0.0.1:{}", port?)))));
+        flags
+    }
 }
 
 fn after_help() -> String {

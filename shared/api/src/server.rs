@@ -115,4 +115,20 @@ pub struct Stats {
     /// The last change or recount that the numbers include.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub as_of: Option<u64>,
+    /// The sum of `schemas`, under the name that other registries use.
+    #[serde(default, rename = "total_schemas")]
+    #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
+    pub total_schemas: u64,
+    /// Another name for `subjects`.
+    #[serde(default, rename = "total_subjects")]
+    #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
+    pub total_subjects: u64,
+    /// Another name for `versions`.
+    #[serde(default, rename = "total_versions")]
+    #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
+    pub total_versions: u64,
+    /// Another name for `schemas`.
+    #[serde(default, rename = "schemas_by_type")]
+    #[cfg_attr(feature = "schemars", schemars(with = "BTreeMap<String, u32>"))]
+    pub schemas_by_type: BTreeMap<String, u64>,
 }

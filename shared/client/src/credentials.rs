@@ -5,12 +5,14 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use http::Request;
-use http::header::{AUTHORIZATION, HeaderValue};
+use http::header::{AUTHORIZATION, HeaderName, HeaderValue};
 
 /// The credentials of every request. They have no `Debug`, since they hold secrets.
 pub enum Credentials {
     /// An API key or a token.
     Bearer(String),
+    /// An API key as the whole value of this header.
+    Header(HeaderName, String),
     /// `USER:PASSWORD`.
     Basic(String),
     /// Tokens of an OAuth server.
@@ -23,13 +25,15 @@ impl Credentials {
     pub(crate) async fn apply(&self, request: &mut Request<Bytes>) -> Result<(), Failure> {
         let text = match self {
             Self::Bearer(token) => format!("Bearer {}", token.trim()),
+            Self::Header(_, key) => key.trim().to_owned(),
             Self::Basic(user_info) => format!("Basic {}", STANDARD.encode(user_info)),
             Self::Oauth(source) => format!("Bearer {}", source.token().await?),
             Self::Sigv4(signer) => return signer.sign(request).await,
         };
         let mut value = HeaderValue::try_from(text).map_err(|_| "the key or token is not one line of text")?;
         value.set_sensitive(true);
-        request.headers_mut().insert(AUTHORIZATION, value);
+        let name = if let Self::Header(name, _) = self { name.clone() } else { AUTHORIZATION };
+        request.headers_mut().insert(name, value);
         Ok(())
     }
 }

@@ -16,7 +16,7 @@ pub(crate) enum Check {
     MaxSize(u64),
     Naming(Named, Pattern),
     FieldRequired {
-        field: String,
+        fields: Vec<String>,
         top_level: bool,
     },
     FieldType {
@@ -57,18 +57,24 @@ impl Check {
             ContentRuleType::MaxSize => {
                 Self::MaxSize(config.required("max_bytes", "a whole number from 0", |value| value.as_u64())?)
             }
-            ContentRuleType::NamingConvention => {
-                let named = config.optional("field", &one_of(Named::VARIANTS), |value| text(value)?.parse().ok())?;
-                Self::Naming(named.unwrap_or(Named::Name), Pattern::new(&config.text("pattern")?, budget)?)
-            }
+            ContentRuleType::NamingConvention => Self::naming("field", &mut config, budget)?,
             ContentRuleType::FieldRequired => {
-                Self::FieldRequired { field: config.text("field")?, top_level: config.flag("top_level", false)? }
+                let fields = if config.has("fields") && !config.has("field") {
+                    config.required("fields", "a text or a list of texts", texts)?
+                } else {
+                    vec![config.text("field")?]
+                };
+                Self::FieldRequired { fields, top_level: config.flag("top_level", false)? }
             }
-            ContentRuleType::FieldType => Self::FieldType {
-                field: config.text("field")?,
-                types: config.required("type", "a text or a list of texts", texts)?,
-                is_required: config.flag("required", true)?,
-            },
+            ContentRuleType::FieldType => {
+                config.rename("types", "type")?;
+                Self::FieldType {
+                    field: config.text("field")?,
+                    types: config.required("type", "a text or a list of texts", texts)?,
+                    is_required: config.flag("required", true)?,
+                }
+            }
+            ContentRuleType::Regex if config.has("target") => Self::naming("target", &mut config, budget)?,
             ContentRuleType::Regex => Self::Regex {
                 pattern: Pattern::new(&config.text("pattern")?, budget)?,
                 must_match: config.flag("must_match", false)?,
@@ -90,6 +96,12 @@ impl Check {
         };
         config.finish()?;
         Ok(check)
+    }
+
+    /// Reads a pattern, and from `member` the names that must match it.
+    fn naming(member: &'static str, config: &mut RuleConfig, budget: &mut Budget) -> Result<Self, Undecided> {
+        let named = config.optional(member, &one_of(Named::VARIANTS), |value| text(value)?.parse().ok())?;
+        Ok(Self::Naming(named.unwrap_or(Named::Name), Pattern::new(&config.text("pattern")?, budget)?))
     }
 }
 

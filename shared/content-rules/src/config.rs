@@ -18,6 +18,19 @@ impl RuleConfig {
         }
     }
 
+    /// Reads a member that other registries call `alias` under our own name.
+    pub(crate) fn rename(&mut self, alias: &str, name: &str) -> Result<(), String> {
+        let Some(value) = self.members.remove(alias).filter(|value| !value.is_null()) else { return Ok(()) };
+        match self.members.insert(name.to_owned(), value) {
+            None | Some(Value::Null) => Ok(()),
+            Some(_) => Err(format!("config.{alias} is another name for config.{name}; give only one")),
+        }
+    }
+
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.members.get(name).is_some_and(|value| !value.is_null())
+    }
+
     /// Takes a member. `kind` says which values `read` accepts.
     pub(crate) fn optional<T>(
         &mut self,

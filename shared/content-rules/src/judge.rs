@@ -121,8 +121,11 @@ impl Parts<'_> {
             Check::Naming(named, pattern) => {
                 check::naming((*named, pattern), self.view(budget)?, subject.name(), budget)?
             }
-            Check::FieldRequired { field, top_level } => {
-                Vec::from_iter(check::field_required(field, *top_level, self.view(budget)?))
+            Check::FieldRequired { fields, top_level } => {
+                let view = self.view(budget)?;
+                // `view` has paid for the first name.
+                budget.spend(view.fields.len().saturating_mul(fields.len().saturating_sub(1)))?;
+                fields.iter().filter_map(|field| check::field_required(field, *top_level, view)).collect()
             }
             Check::FieldType { field, types, is_required } => {
                 let view = self.view(budget)?;

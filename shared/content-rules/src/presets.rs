@@ -65,6 +65,16 @@ pub static PRESETS: &[Preset] = &[
         description: "Types have names such as OrderItem",
     },
     Preset {
+        name: "production",
+        rule_type: ContentRuleType::Cel,
+        config: concat!(
+            r#"{"expression":"schema.size <= 102400 && has(schema.name) && schema.name.matches('^[A-Z][a-zA-Z0-9]*$') && "#,
+            r#"['id', 'timestamp'].all(name, schema.fields.exists(f, f.name == name))","message":"the schema needs a name "#,
+            r#"such as OrderItem and the fields id and timestamp, and may have at most 100 KiB"}"#
+        ),
+        description: "At most 100 KiB, a name such as OrderItem, and the fields id and timestamp",
+    },
+    Preset {
         name: "snake-case-fields",
         rule_type: ContentRuleType::NamingConvention,
         config: r#"{"field":"fields","pattern":"^[a-z][a-z0-9]*(_[a-z0-9]+)*$"}"#,

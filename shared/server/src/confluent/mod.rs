@@ -7,6 +7,7 @@ mod protection;
 
 use registrar_settings::{Origin, Values, declared};
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 const PREFIX: &str = "SCHEMA_REGISTRY_";
 /// Beginnings of the variables for clients, which may share a shell with `serve`.
@@ -59,6 +60,13 @@ impl ConfluentSettings {
         let mut settings = Self { listeners: pending.remove("listeners"), ..Self::default() };
         check_methods(&mut pending)?;
         settings.ignored.extend(settle_body_limit(&mut pending));
+        // The name in other registries.
+        if let Some(alias) = pending.remove("compatibility.level") {
+            match pending.entry("schema.compatibility.level".to_owned()) {
+                Entry::Occupied(_) => settings.ignored.push(alias.origin),
+                Entry::Vacant(place) => _ = place.insert(alias),
+            }
+        }
         // Confluent's server prefers the older name, too.
         if let Some(older) = pending.remove("avro.compatibility.level") {
             let newer = pending.insert("schema.compatibility.level".to_owned(), older);

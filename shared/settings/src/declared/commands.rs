@@ -21,6 +21,9 @@ settings! {
     /// This API key or token is sent as `Bearer`.
     REGISTRAR_API_KEY: Text = Text::ANY, secret();
 
+    /// The API key is sent as the whole value of this header, such as `X-API-Key`, and not as `Bearer`.
+    REGISTRAR_API_KEY_HEADER: Text = Text::of("the name of a header");
+
     /// This token is sent as `Bearer`.
     SCHEMA_REGISTRY_BEARER_AUTH_TOKEN: Text = Text::ANY, secret();
 

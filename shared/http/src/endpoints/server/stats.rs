@@ -8,6 +8,7 @@ use registrar_access::Action;
 use registrar_api as api;
 use registrar_model::SchemaType;
 use registrar_store::{Census, Gauge};
+use std::collections::BTreeMap;
 
 pub(crate) static GET: Route = Route::get(
     "/stats",
@@ -30,13 +31,19 @@ async fn get(call: Call) -> Answer {
 }
 
 fn show_stats(census: Census) -> api::Stats {
+    let schemas: BTreeMap<_, _> =
+        SchemaType::ALL.iter().map(|&of| (of.name().to_owned(), census.get(Gauge::of(of)))).collect();
     api::Stats {
         subjects: census.get(Gauge::Subjects),
         deleted_subjects: census.get(Gauge::DeletedSubjects),
         versions: census.get(Gauge::Versions),
         deleted_versions: census.get(Gauge::DeletedVersions),
-        schemas: SchemaType::ALL.iter().map(|&of| (of.name().to_owned(), census.get(Gauge::of(of)))).collect(),
         needs_recount: census.is_doubtful(),
         as_of: census.as_of,
+        total_schemas: schemas.values().sum(),
+        total_subjects: census.get(Gauge::Subjects),
+        total_versions: census.get(Gauge::Versions),
+        schemas_by_type: schemas.clone(),
+        schemas,
     }
 }
