@@ -2,10 +2,11 @@
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
-use crate::output::facts;
+use crate::output::{facts, note};
 use crate::sources::SubjectName;
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use http::header::WARNING;
 use registrar_client::calls::{self, Setting};
 use registrar_client::{RegistryClient, Transport};
 use registrar_model::Level;
@@ -34,7 +35,12 @@ impl ScopeFlags {
         if self.reset {
             client.call(calls::reset(setting, scope)).await?;
         } else if let Some(change) = change {
-            client.call(calls::set(setting, scope, change).flag("force", force)).await?;
+            let call = calls::set(setting, scope, change).flag("force", force);
+            let response = client.respond(&call).await?;
+            client.read(&call, &response)?;
+            for warning in response.headers().get_all(WARNING).iter().filter_map(|value| value.to_str().ok()) {
+                note(&format!("warning: {}", warning.split('"').nth(1).unwrap_or(warning)));
+            }
         }
         let answer = in_effect(&client, setting, subject).await?;
         let names = answer.as_object().ok_or("the answer is no object; check the URL")?.keys();

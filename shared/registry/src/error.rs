@@ -144,8 +144,10 @@ pub enum Limit {
 /// Why a schema is invalid (all 42201; rest-api.md §5 "42201 texts").
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InvalidSchema {
-    /// No such schema type, or one this server does not offer.
+    /// No such schema type.
     UnknownType(String),
+    /// A type that this server does not accept for new versions.
+    TypeSwitchedOff(registrar_model::SchemaType),
     /// The text does not parse or breaks a rule of its language.
     Unparsable {
         /// The request, which the message for Avro repeats.

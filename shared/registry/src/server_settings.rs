@@ -105,7 +105,7 @@ impl Settings {
             long_work_bytes: values.get(&declared::REGISTRAR_LONG_WORK_BYTES),
             max_answer_bytes: values.get(&declared::REGISTRAR_MAX_ANSWER_BYTES),
             schema_cache_bytes: values.get(&declared::REGISTRAR_SCHEMA_CACHE_BYTES),
-            schema_types: SchemaType::ALL.to_vec(),
+            schema_types: values.get(&declared::REGISTRAR_SCHEMA_TYPES),
         }
     }
 

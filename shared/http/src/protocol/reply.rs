@@ -38,6 +38,7 @@ pub(crate) struct Reply {
     link: Option<String>,
     state: Option<StateHeaders>,
     stamp: Option<SettingStamp>,
+    warning: Option<&'static str>,
     /// Seconds; 0 for none.
     max_age: u32,
     /// Whether no cache may keep it.
@@ -63,6 +64,7 @@ impl Reply {
             link: None,
             state: None,
             stamp: None,
+            warning: None,
             max_age: 0,
             is_unkept: false,
             is_secret: false,
@@ -125,6 +127,10 @@ impl Reply {
         Self { stamp, ..self }
     }
 
+    pub(crate) fn warning(self, warning: Option<&'static str>) -> Self {
+        Self { warning, ..self }
+    }
+
     pub(crate) fn max_age(self, seconds: u32) -> Self {
         Self { max_age: seconds, ..self }
     }
@@ -169,6 +175,9 @@ impl Reply {
         }
         if let Some(link) = self.link.and_then(|link| HeaderValue::try_from(link).ok()) {
             add(&mut headers, LINK, link);
+        }
+        if let Some(warning) = self.warning {
+            add(&mut headers, http::header::WARNING, HeaderValue::from_static(warning));
         }
         if let Some(state) = self.state {
             state.write(&mut headers);

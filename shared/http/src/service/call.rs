@@ -183,11 +183,13 @@ pub(crate) struct Answered {
     pub(crate) state: Option<StateHeaders>,
     /// The setting that the answer is about, as it is stored.
     pub(crate) stamp: Option<SettingStamp>,
+    /// The value of a `Warning` header.
+    pub(crate) warning: Option<&'static str>,
 }
 
 impl Answered {
     pub(crate) fn with(body: impl Into<Bytes>) -> Self {
-        Self { body: body.into(), next: None, state: None, stamp: None }
+        Self { body: body.into(), next: None, state: None, stamp: None, warning: None }
     }
 
     /// The same answer with an `ETag` that a conditional write can name.

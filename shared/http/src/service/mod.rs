@@ -300,7 +300,7 @@ impl HttpService {
             answer => answer,
         };
         let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
-        let Answered { body, next, state, stamp } = answer?;
+        let Answered { body, next, state, stamp, warning } = answer?;
         // It has parsed before. The handler has seen it with the context of the path put in.
         let sent =
             || Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default().only(|name| route.takes(name));
@@ -310,6 +310,7 @@ impl HttpService {
             .link(link)
             .state(state)
             .stamp(stamp)
+            .warning(warning)
             .secret(route.is_secret)
             .unkept(route.is_unkept))
     }

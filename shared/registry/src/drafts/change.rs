@@ -27,6 +27,7 @@ impl Registry {
         self.check_strict_name(subject)?;
         self.check_drafts_mode(&state).await?;
         let content = self.drafted(&state, request).await?;
+        self.check_offered(content.schema_type)?;
         let (hash, author) = (content_hash(&content), self.principal());
         if let Some(same) = list.entries.iter().find(|entry| entry.hash == hash && entry.author.as_deref() == author) {
             return Ok(same.clone());

@@ -172,6 +172,7 @@ impl Registry {
             return Ok(Registered { state: existing.state, ..registration.answer(existing.id, existing.version)? });
         }
         self.check_strict_name(&registration.state.subject)?;
+        self.check_offered(registration.incoming.schema_type)?;
         if has_unread_version {
             evidence = self.read_evidence(&registration).await?;
         }

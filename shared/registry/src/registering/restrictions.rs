@@ -1,14 +1,22 @@
 //! Settings that refuse only new versions. A producer that registers an existing schema goes on when one is switched on.
 
-use crate::{DraftError, Registry, RegistryError};
+use crate::{DraftError, InvalidSchema, Registry, RegistryError};
 use registrar_access::{Action, Resource};
-use registrar_model::Subject;
+use registrar_model::{SchemaType, Subject};
 
 impl Registry {
     /// Refuses a name that is not strict, if the settings ask for strict names.
     pub(crate) fn check_strict_name(&self, subject: &Subject) -> Result<(), RegistryError> {
         if self.settings.strict_subject_names && !subject.is_strict() {
             return Err(RegistryError::NameNotStrict(subject.clone()));
+        }
+        Ok(())
+    }
+
+    /// Refuses a format that is switched off.
+    pub(crate) fn check_offered(&self, schema_type: SchemaType) -> Result<(), RegistryError> {
+        if !self.settings.schema_types.contains(&schema_type) {
+            return Err(InvalidSchema::TypeSwitchedOff(schema_type).into());
         }
         Ok(())
     }

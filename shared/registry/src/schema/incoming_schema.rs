@@ -29,7 +29,7 @@ impl Registry {
         subject: &Subject,
         request: &SchemaRequest,
     ) -> Result<IncomingSchema, RegistryError> {
-        let schema_type = self.schema_type(request.schema_type.as_deref())?;
+        let schema_type = Self::schema_type(request.schema_type.as_deref())?;
         let text = request.schema.clone().unwrap_or_default();
         if text.len() > self.settings.max_schema_bytes {
             return Err(Limit::SchemaBytes(self.settings.max_schema_bytes).into());
@@ -87,11 +87,10 @@ impl Registry {
         }
     }
 
-    /// `AVRO` if a request names no type. A type that this server does not offer is unknown.
-    pub(crate) fn schema_type(&self, name: Option<&str>) -> Result<SchemaType, RegistryError> {
+    /// `AVRO` if a request names no type.
+    pub(crate) fn schema_type(name: Option<&str>) -> Result<SchemaType, RegistryError> {
         let Some(name) = name else { return Ok(SchemaType::Avro) };
-        let known = SchemaType::parse(name).filter(|known| self.settings.schema_types.contains(known));
-        known.ok_or_else(|| InvalidSchema::UnknownType(name.to_owned()).into())
+        SchemaType::parse(name).ok_or_else(|| InvalidSchema::UnknownType(name.to_owned()).into())
     }
 }
 

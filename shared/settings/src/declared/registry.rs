@@ -2,7 +2,7 @@
 
 use crate::kinds::{Boolean, Choice, Commas, Form, Parsed};
 use crate::setting::settings;
-use registrar_model::{IdRange, Level, NamePattern};
+use registrar_model::{IdRange, Level, NamePattern, SchemaType};
 
 settings! {
     title: "Schemas and subjects", readers: Servers;
@@ -24,6 +24,15 @@ settings! {
 
     /// A Protobuf text may begin with `edition = "2023";` or `"2024"`. Confluent's Java client cannot read such a schema.
     REGISTRAR_PROTOBUF_EDITIONS: Boolean = Boolean { default: false };
+
+    /// New versions and drafts may have only these formats. Existing versions of other formats can still be read and looked up.
+    REGISTRAR_SCHEMA_TYPES: Parsed<Vec<SchemaType>> = Parsed {
+        default: || SchemaType::ALL.to_vec(),
+        values: "one or more of AVRO, JSON and PROTOBUF, with commas between",
+        form: Form::List(Commas::Never),
+        parse: schema_types,
+        print: |types| types.iter().map(|one| one.name()).collect::<Vec<_>>().join(","),
+    };
 
     /// Modes can be changed.
     REGISTRAR_MODE_MUTABILITY: Boolean = Boolean { default: true }, confluent("mode.mutability");
@@ -76,6 +85,13 @@ settings! {
         parse: IdRange::parse,
         print: |range| range.to_string(),
     };
+}
+
+/// Returns each type once, in the order of `GET /schemas/types`.
+fn schema_types(text: &str) -> Option<Vec<SchemaType>> {
+    let named: Vec<_> =
+        text.split(',').map(|name| SchemaType::parse(&name.trim().to_uppercase())).collect::<Option<_>>()?;
+    Some(SchemaType::ALL.iter().copied().filter(|one| named.contains(one)).collect())
 }
 
 fn contexts(text: &str) -> Option<NamePattern> {

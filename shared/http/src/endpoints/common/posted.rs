@@ -100,6 +100,9 @@ fn map<'a>(entries: impl Iterator<Item = (&'a JavaString, impl Display)>) -> Str
 pub(crate) fn invalid_schema(reason: &InvalidSchema) -> String {
     match reason {
         InvalidSchema::UnknownType(name) => format!("Invalid schema type {name}"),
+        InvalidSchema::TypeSwitchedOff(of) => {
+            format!("New schemas of type {} are not accepted (REGISTRAR_SCHEMA_TYPES)", of.name())
+        }
         InvalidSchema::Unparsable { request, details } => parse_failure(request, details),
         InvalidSchema::Tags(details) => details.clone(),
         InvalidSchema::Unsound { request, details } => validation_failure(request, details),

@@ -4,7 +4,7 @@ use super::bodies::read;
 use crate::endpoints::common::foreseen::{SentTexts, keep_to};
 use crate::protocol::parameters::{DEFAULT_TO_GLOBAL, STORED};
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
+use crate::service::call::{Answer, Answered, Call, json};
 use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
 use registrar_access::Action;
@@ -12,10 +12,12 @@ use registrar_api as api;
 use registrar_api::ErrorCode::{
     ConfigNotSet, Denied, InvalidLevel, InvalidRuleSet, InvalidSubject, SchemaTooLarge, SubjectNotFound,
 };
+use registrar_model::{Policy, Update};
 use registrar_registry::{RegistryError, SettingStamp};
 
 const GROUP: &str = "Configuration";
 const EXAMPLE: &str = r#"{"compatibility":"FULL"}"#;
+const LOGICAL: &str = "299 - \"The policy LOGICAL is compared as STRICT; logical types are not checked\"";
 
 pub(crate) static GET_TOP: Route = Route::get(
     "/config",
@@ -95,11 +97,15 @@ pub(crate) static PUT: Route = Route::put(
 async fn put(mut call: Call) -> Answer {
     let update = call.read("updateConfig.request", read)?;
     let sent = SentTexts::of(&update);
+    let warning = matches!(update.policy, Update::Set(Policy::Logical)).then_some(LOGICAL);
     if let Some(room) = call.room {
         call.registry = keep_to(room, call.registry, Some(sent.clone()));
     }
     let config = call.registry().set_config(call.scope().as_ref(), update).await?;
-    json(&api::ConfigUpdateRequest::from(&sent.repeated_in(config)))
+    if warning.is_some() {
+        tracing::warn!("a configuration has got the policy LOGICAL, which is compared as STRICT");
+    }
+    Ok(Answered { warning, ..json(&api::ConfigUpdateRequest::from(&sent.repeated_in(config)))? })
 }
 
 pub(crate) static DELETE_TOP: Route = Route::delete(
