@@ -14,7 +14,10 @@ const SIZE_BOUNDS: [f64; 9] = [3e2, 1e3, 3e3, 1e4, 3e4, 1e5, 3e5, 1e6, 1e7];
 pub enum Metric {
     Requests,
     RequestDuration,
+    Errors,
     Verdicts,
+    ContentRuleOutcomes,
+    StateChanges,
     Registrations,
     SchemaSize,
     RemovedSchemas,
@@ -74,6 +77,16 @@ impl Metric {
                 &["verdict", "level"],
                 "Verdicts of compatibility checks and registrations",
             ),
+            Self::Errors => ("registrar_errors_total", Counter, &["code"], "Error responses, by their `error_code`"),
+            Self::ContentRuleOutcomes => (
+                "registrar_content_rule_outcomes_total",
+                Counter,
+                &["outcome"],
+                "Schemas that content rules have `passed`, `warned` of or `refused`, also in checks and dry runs",
+            ),
+            Self::StateChanges => {
+                ("registrar_state_changes_total", Counter, &["state"], "Versions that got this state")
+            }
             Self::Registrations => ("registrar_registrations_total", Counter, &["type"], "New versions"),
             Self::SchemaSize => (
                 "registrar_schema_size_bytes",

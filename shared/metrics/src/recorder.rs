@@ -28,7 +28,7 @@ pub fn is_recording() -> bool {
 pub enum Label {
     /// A name in the program.
     Name(&'static str),
-    /// A status of HTTP.
+    /// A status of HTTP, or an error code.
     Status(u16),
 }
 

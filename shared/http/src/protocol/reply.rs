@@ -13,6 +13,7 @@ use http::header::{
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 use registrar_api::ErrorBody;
+use registrar_metrics::{Label, Metric};
 use registrar_registry::SettingStamp;
 use std::time::{Duration, SystemTime};
 
@@ -101,6 +102,7 @@ impl Reply {
     }
 
     fn of_body(parts: &Parts, status: StatusCode, body: &ErrorBody) -> Self {
+        Metric::Errors.count(&[Label::Status(body.error_code)]);
         // A number and a string always serialise.
         let body = serde_json::to_vec(body).unwrap_or_default();
         Self::success(status, negotiated(&parts.headers), body.into())

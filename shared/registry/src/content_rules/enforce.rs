@@ -8,6 +8,7 @@ use crate::schema::{Candidate, IncomingSchema};
 use crate::{ContentRuleError, Registry, RegistryError};
 use registrar_content_rules::{History, Trial, Violation, judge};
 use registrar_formats::{Budget, SchemaType, Strictness, review};
+use registrar_metrics::{Label, Metric};
 use registrar_model::{ContentRule, ContentRuleType, Severity};
 
 /// The steps for a byte of an earlier version. The outlines of all are held at once, so this bounds their memory.
@@ -56,11 +57,11 @@ impl Registry {
             (Trial { subject: &state.subject, content, schema, history: &history }, self.settings.max_check_steps);
         let light = judge(&rules, trial, steps.min(self.light_steps()));
         if !light.is_out_of_steps {
-            return Ok(light.violations);
+            return Ok(counted(light.violations));
         }
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
-        Ok(judge(&rules, trial, steps).violations)
+        Ok(counted(judge(&rules, trial, steps).violations))
     }
 
     /// The live versions of the candidate's language, at the moment of the head.
@@ -90,4 +91,15 @@ impl Registry {
         }
         Ok(history)
     }
+}
+
+/// Records the outcome, which the most severe violation decides. That one comes first.
+fn counted(violations: Vec<Violation>) -> Vec<Violation> {
+    let outcome = match violations.first() {
+        None => "passed",
+        Some(worst) if worst.severity == Severity::Error => "refused",
+        Some(_) => "warned",
+    };
+    Metric::ContentRuleOutcomes.count(&[Label::Name(outcome)]);
+    violations
 }

@@ -3,6 +3,7 @@
 use crate::protocol::SubjectState;
 use crate::retry::Stop;
 use crate::{Denied, Registry, RegistryError};
+use registrar_metrics::{Label, Metric};
 use registrar_model::{DatedState, SchemaId, Subject, Version, VersionSpec, VersionState};
 use registrar_store::{Effect, ProtocolStep, StateChange, Target, VersionRow, set_state};
 
@@ -79,6 +80,7 @@ impl Registry {
         }
         let state = row.state.changed_to(wanted, self.store.runtime().now_millis());
         self.commit_state(&read, &row, state).await?;
+        Metric::StateChanges.count(&[Label::Name(wanted.name())]);
         Ok(StatedVersion { state, ..before })
     }
 

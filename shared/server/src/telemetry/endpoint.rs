@@ -11,6 +11,7 @@ use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode, http};
 use hyper_util::rt::TokioIo;
 use registrar_metrics::Metric;
+use registrar_settings::Values;
 use registrar_store::{Census, Deadline, Store, TimeLimit};
 use std::fmt;
 use std::sync::Arc;
@@ -46,11 +47,11 @@ struct Exposition {
 }
 
 impl MetricsEndpoint {
-    pub(super) async fn bind(address: &str) -> Result<Self, String> {
+    pub(super) async fn bind(address: &str, values: &Values) -> Result<Self, String> {
         let failed = |error| format!("cannot listen for metrics on {address}: {error}");
         let listener = TcpListener::bind(address).await.map_err(failed)?;
         let url = format!("http://{}/metrics", listener.local_addr().map_err(failed)?);
-        let recorder = Arc::new(Prometheus::new());
+        let recorder = Arc::new(Prometheus::new(values));
         registrar_metrics::install(recorder.clone())?;
         tracing::info!(url, "serving metrics");
         Ok(Self { listener, recorder })

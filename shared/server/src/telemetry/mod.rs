@@ -13,7 +13,7 @@ use registrar_settings::{Values, declared};
 /// Begins to record metrics, if they have an address. Call it before the table is opened.
 pub(crate) async fn listen(values: &Values) -> Result<Option<MetricsEndpoint>, String> {
     let Some(address) = values.get(&declared::REGISTRAR_METRICS_LISTEN) else { return Ok(None) };
-    MetricsEndpoint::bind(&address).await.map(Some)
+    MetricsEndpoint::bind(&address, values).await.map(Some)
 }
 
 /// Starts the log. It goes to stderr, because stdout has the ready line.

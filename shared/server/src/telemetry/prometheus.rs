@@ -8,6 +8,7 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::Registry;
 use registrar_metrics::{Definition, Label, Metric, MetricKind, Recorder, Series};
+use registrar_settings::{Values, declared};
 use std::fmt;
 use std::sync::atomic::AtomicU64;
 
@@ -34,7 +35,7 @@ impl EncodeLabelSet for Labels {
 }
 
 #[derive(Clone, Debug)]
-struct Buckets(&'static [f64]);
+struct Buckets(Vec<f64>);
 
 impl MetricConstructor<Histogram> for Buckets {
     fn new_metric(&self) -> Histogram {
@@ -43,9 +44,9 @@ impl MetricConstructor<Histogram> for Buckets {
 }
 
 impl Prometheus {
-    pub(super) fn new() -> Self {
-        let mut registry = Registry::default();
-        let families = Metric::ALL.iter().map(|metric| register(&mut registry, metric.definition())).collect();
+    pub(super) fn new(values: &Values) -> Self {
+        let mut registry = Registry::with_prefix(values.get(&declared::REGISTRAR_METRICS_PREFIX));
+        let families = Metric::ALL.iter().map(|&metric| register(&mut registry, metric, values)).collect();
         let recorder = Self { registry, families, traffic: Traffic::default() };
         // Prometheus sees no increase in the first value of a series, so an alert would miss the first event.
         for metric in [Metric::Retries, Metric::Conflicts, Metric::Deadlines] {
@@ -77,11 +78,17 @@ impl Recorder for Prometheus {
     }
 }
 
-fn register(registry: &mut Registry, Definition { name, kind, help, .. }: Definition) -> AnyFamily {
+fn register(registry: &mut Registry, metric: Metric, values: &Values) -> AnyFamily {
+    let Definition { name, kind, help, .. } = metric.definition();
+    let name = name.trim_start_matches("registrar_");
     let family = match kind {
         MetricKind::Counter => AnyFamily::Counters(Family::default()),
         MetricKind::Gauge => AnyFamily::Gauges(Family::default()),
-        MetricKind::Histogram(bounds) => AnyFamily::Histograms(Family::new_with_constructor(Buckets(bounds))),
+        MetricKind::Histogram(usual) => {
+            let chosen = values.get(&declared::REGISTRAR_METRICS_BUCKETS);
+            let bounds = if metric == Metric::RequestDuration && !chosen.is_empty() { chosen } else { usual.to_vec() };
+            AnyFamily::Histograms(Family::new_with_constructor(Buckets(bounds)))
+        }
     };
     match &family {
         // The library adds the suffix.

@@ -3,7 +3,7 @@
 //! The variables of OpenTelemetry are often set for all programs of a host. So they are plain texts here, and only the exporter of
 //! traces judges them.
 
-use crate::kinds::{Boolean, Choice, Form, Text, TextOr};
+use crate::kinds::{Boolean, Choice, Commas, Form, Parsed, Text, TextOr};
 use crate::setting::Readers::Serve;
 use crate::setting::settings;
 
@@ -25,6 +25,24 @@ settings! {
 
     /// Prometheus can read `/metrics` at this address, without credentials. Without an address no metrics are recorded.
     REGISTRAR_METRICS_LISTEN: Text = Text::ADDRESS, flag("HOST:PORT"), read_by(Serve);
+
+    /// The names of registrar's own metrics begin with this word. The shipped dashboard and alerts expect the default.
+    REGISTRAR_METRICS_PREFIX: Parsed<String> = Parsed {
+        default: || "registrar".to_owned(),
+        values: "letters, digits and _, with a letter first",
+        form: Form::Text,
+        parse: prefix,
+        print: |prefix| prefix,
+    }, read_by(Serve);
+
+    /// The histogram of request durations has buckets with these upper bounds, in place of 14 from 0.0001 to 30.
+    REGISTRAR_METRICS_BUCKETS: Parsed<Vec<f64>> = Parsed {
+        default: Vec::new,
+        values: "up to 50 rising numbers of seconds above 0, with commas between",
+        form: Form::List(Commas::Never),
+        parse: buckets,
+        print: |bounds| bounds.iter().map(f64::to_string).collect::<Vec<_>>().join(","),
+    }, read_by(Serve);
 
     /// The OpenTelemetry collector at this address gets a span for each request, at the path `/v1/traces`.
     OTEL_EXPORTER_OTLP_ENDPOINT: Text = Text::URL, secret();
@@ -80,4 +98,16 @@ settings! {
 
     /// The value `none` turns traces off.
     OTEL_TRACES_EXPORTER: Text = Text::ANY;
+}
+
+fn prefix(text: &str) -> Option<String> {
+    let is_name = text.starts_with(|first: char| first.is_ascii_alphabetic())
+        && text.chars().all(|one| one.is_ascii_alphanumeric() || one == '_');
+    is_name.then(|| text.trim_end_matches('_').to_owned())
+}
+
+fn buckets(text: &str) -> Option<Vec<f64>> {
+    let bound = |text: &str| text.trim().parse().ok().filter(|seconds: &f64| seconds.is_finite() && *seconds > 0.0);
+    let bounds: Vec<f64> = text.split(',').map(bound).collect::<Option<_>>()?;
+    (bounds.len() <= 50 && bounds.is_sorted_by(|lower, upper| lower < upper)).then_some(bounds)
 }
