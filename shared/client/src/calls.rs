@@ -1,11 +1,18 @@
 //! The calls of the REST API, each with the type of its answer. [`Call::with`] adds the parameters of a query.
 
+pub mod access;
+pub mod associations;
+pub mod drafts;
+pub mod key_registry;
+pub mod rules;
+
 use crate::Call;
 use crate::text::encoded;
 use http::Method;
 use registrar_api::{
-    Association, CompatibilityCheckResponse, Context, ContextId, Explanation, ExtendedSchema, Key,
-    RegisterSchemaResponse, Schema, SchemaRegistryDeployment, SchemaString, Stats, SubjectSummary, VersionState,
+    Association, CompatibilityCheckResponse, Context, ContextId, Explanation, ExtendedSchema, FoundVersion, Key,
+    RegisterSchemaResponse, Schema, SchemaRegistryDeployment, SchemaRegistryServerVersion, SchemaString,
+    ServerClusterId, Stats, SubjectSummary, SubjectVersion, VersionState,
 };
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
@@ -70,6 +77,22 @@ pub fn delete_version(subject: impl Display, version: impl Display) -> Call<u32>
     Call::new(Method::DELETE, format!("/subjects/{}/versions/{}", encoded(subject), encoded(version)), None)
 }
 
+/// Registers a copy of a version with other tags, metadata or rules.
+pub fn tag(subject: impl Display, version: impl Display, body: Value) -> Call<RegisterSchemaResponse<'static>> {
+    Call::new(Method::POST, format!("/subjects/{}/versions/{}/tags", encoded(subject), encoded(version)), Some(body))
+}
+
+/// Reads the latest version whose metadata have all of these properties.
+pub fn version_with(subject: impl Display, properties: &[(String, String)]) -> Call<Schema<'static>> {
+    let call = Call::new(Method::GET, format!("/subjects/{}/metadata", encoded(subject)), None);
+    properties.iter().fold(call, |call, (key, value)| call.with("key", key).with("value", value))
+}
+
+/// Lists one page of the versions that a query finds. Only in registrar.
+pub fn search(query: &str) -> Call<Vec<FoundVersion<'static>>> {
+    Call::new(Method::GET, format!("/search?q={}", encoded(query)), None)
+}
+
 /// Lists the ids of the schemas that refer to a version.
 pub fn referenced_by(subject: impl Display, version: impl Display) -> Call<Vec<u32>> {
     Call::new(Method::GET, format!("/subjects/{}/versions/{}/referencedby", encoded(subject), encoded(version)), None)
@@ -113,6 +136,16 @@ pub fn schema_by_id(id: u32) -> Call<SchemaString<'static>> {
     Call::new(Method::GET, format!("/schemas/ids/{id}"), None)
 }
 
+/// Lists the versions that have an id.
+pub fn versions_of_id(id: u32) -> Call<Vec<SubjectVersion<'static>>> {
+    Call::new(Method::GET, format!("/schemas/ids/{id}/versions"), None)
+}
+
+/// Lists the formats that new schemas may have.
+pub fn schema_types() -> Call<Vec<String>> {
+    Call::new(Method::GET, "/schemas/types", None)
+}
+
 /// Reads a schema by its guid.
 pub fn schema_by_guid(guid: impl Display) -> Call<SchemaString<'static>> {
     Call::new(Method::GET, format!("/schemas/guids/{}", encoded(guid)), None)
@@ -153,6 +186,11 @@ pub fn create_context(body: Value) -> Call<IgnoredAny> {
     Call::new(Method::POST, "/contexts", Some(body))
 }
 
+/// Deletes a context that has no subjects.
+pub fn delete_context(name: impl Display) -> Call<IgnoredAny> {
+    Call::new(Method::DELETE, format!("/contexts/{}", encoded(name)), None)
+}
+
 /// Lists the associations of all resources.
 pub fn associations() -> Call<Vec<Association<'static>>> {
     Call::new(Method::GET, "/associations/resources/-/-", None)
@@ -166,6 +204,16 @@ pub fn associate(body: Value) -> Call<IgnoredAny> {
 /// Lists the names of the KEKs.
 pub fn keks() -> Call<Vec<String>> {
     Call::new(Method::GET, "/dek-registry/v1/keks", None)
+}
+
+/// Reads the version of the server.
+pub fn server_version() -> Call<SchemaRegistryServerVersion<'static>> {
+    Call::new(Method::GET, "/v1/metadata/version", None)
+}
+
+/// Reads the id of the cluster.
+pub fn cluster_id() -> Call<ServerClusterId<'static>> {
+    Call::new(Method::GET, "/v1/metadata/id", None)
 }
 
 /// Reads how the server is deployed.

@@ -59,7 +59,7 @@ impl fmt::Display for Failure {
 /// Returns why a request has no response, with the way out for a certificate that is not accepted.
 pub(crate) fn reason(failure: &NoResponse) -> String {
     match failure.cause {
-        Cause::Certificate(_) => format!("{failure}; --ca-file names the authorities to trust"),
+        Cause::Certificate(_) => format!("{failure}; --ca-file names the CA certificates to trust"),
         _ => failure.to_string(),
     }
 }

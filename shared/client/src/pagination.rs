@@ -7,6 +7,9 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::HashSet;
 
+/// The most entries that registrar puts on a page of a search or of the audit.
+const PAGE: usize = 1_000;
+
 impl RegistryClient {
     /// Reads a whole list of distinct names or numbers.
     ///
@@ -14,6 +17,26 @@ impl RegistryClient {
     pub async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Vec<T>, Failure> {
         let items = self.all_pages(&call.path).await?;
         serde_json::from_value(items.into()).map_err(|error| self.unreadable(&call.method, &call.path, &error))
+    }
+
+    /// Reads up to `most` entries of a list that only registrar has, and says whether the list may go on.
+    pub async fn first<T: DeserializeOwned>(&self, call: Call<Vec<T>>, most: usize) -> Result<(Vec<T>, bool), Failure> {
+        let route = call.path.split('?').next().unwrap_or_default().to_owned();
+        let (mut call, mut items) = (call.with("limit", most.min(PAGE)), Vec::new());
+        loop {
+            let response = self.respond(&call).await?;
+            items.extend(self.read_extension(&call, &response)?);
+            let next = next_query(response.headers()).map(|query| format!("{route}?{query}"));
+            match next {
+                Some(next) if next == call.path => return Err(format!("the pages of {route} do not advance").into()),
+                Some(next) if items.len() < most => call.path = next,
+                _ => {
+                    let goes_on = next.is_some() || items.len() > most;
+                    items.truncate(most);
+                    return Ok((items, goes_on));
+                }
+            }
+        }
     }
 
     async fn all_pages(&self, path: &str) -> Result<Vec<Value>, Failure> {

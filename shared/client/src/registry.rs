@@ -35,6 +35,27 @@ impl RegistryClient {
         }
     }
 
+    /// Makes a call that only registrar has, and says so if the server is another product.
+    pub async fn extension<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Failure> {
+        self.read_extension(&call, &self.respond(&call).await?)
+    }
+
+    pub(crate) fn read_extension<T: DeserializeOwned>(
+        &self,
+        call: &Call<T>,
+        response: &Response<Bytes>,
+    ) -> Result<T, Failure> {
+        if is_unknown_route(response) { Err(needs_registrar(&call.path)) } else { self.read(call, response) }
+    }
+
+    /// Sends a request with headers of the caller's choice. Its URI is a path.
+    pub async fn exchange(&self, request: Request<Bytes>) -> Result<Response<Bytes>, Failure> {
+        match self {
+            Self::Remote(remote) => Box::pin(remote.send(&request)).await,
+            Self::InProcess(registry) => Ok(registry.answer(request).await),
+        }
+    }
+
     /// Makes a call whose answer must have the text of a schema. The types read a missing text as an empty one.
     pub async fn schema<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Whole<T>, Failure> {
         let answer = self.call(call.whole()).await?;
@@ -51,17 +72,12 @@ impl Transport for RegistryClient {
             Some(body) => request.header(CONTENT_TYPE, MEDIA_TYPE).body(body.to_string().into()),
             None => request.body(Bytes::new()),
         };
-        let request = request.map_err(|error| error.to_string())?;
-        match self {
-            Self::Remote(remote) => Box::pin(remote.send(&request)).await,
-            Self::InProcess(registry) => Ok(registry.answer(request).await),
-        }
+        self.exchange(request.map_err(|error| error.to_string())?).await
     }
 
     fn refused(&self, _: &Method, path: &str, response: &Response<Bytes>) -> Failure {
         if path.starts_with("/x/") && is_unknown_route(response) {
-            let route = path.split('?').next().unwrap_or(path);
-            return Exit::NeedsRegistrar.because(format!("this command needs a registrar; the server has no {route}"));
+            return needs_registrar(path);
         }
         let status = response.status();
         let exit = match status.as_u16() {
@@ -90,6 +106,11 @@ impl Transport for RegistryClient {
             None => "the answer is not JSON; check the URL".into(),
         }
     }
+}
+
+fn needs_registrar(path: &str) -> Failure {
+    let route = path.split('?').next().unwrap_or(path);
+    Exit::NeedsRegistrar.because(format!("this command needs a registrar; the server has no {route}"))
 }
 
 fn lacks(member: &str) -> Failure {

@@ -1,0 +1,46 @@
+//! Content rules and dry runs. Only in registrar.
+
+use crate::Call;
+use crate::text::encoded;
+use http::Method;
+use registrar_api::{ContentRule, Validation};
+use serde::de::IgnoredAny;
+use serde_json::Value;
+use std::fmt::Display;
+
+const RULES: &str = "/config/validation/rules";
+
+/// Lists the rules.
+pub fn list() -> Call<Vec<ContentRule<'static>>> {
+    Call::new(Method::GET, RULES, None)
+}
+
+/// Lists the presets.
+pub fn presets() -> Call<Vec<ContentRule<'static>>> {
+    Call::new(Method::GET, "/config/validation/presets", None)
+}
+
+/// Reads a rule.
+pub fn get(name: &str) -> Call<ContentRule<'static>> {
+    Call::new(Method::GET, format!("{RULES}/{}", encoded(name)), None)
+}
+
+/// Adds a rule whose name is free.
+pub fn add(body: Value) -> Call<ContentRule<'static>> {
+    Call::new(Method::POST, RULES, Some(body))
+}
+
+/// Adds or replaces a rule.
+pub fn set(name: &str, body: Value) -> Call<ContentRule<'static>> {
+    Call::new(Method::PUT, format!("{RULES}/{}", encoded(name)), Some(body))
+}
+
+/// Deletes a rule.
+pub fn delete(name: &str) -> Call<IgnoredAny> {
+    Call::new(Method::DELETE, format!("{RULES}/{}", encoded(name)), None)
+}
+
+/// Tries a registration without making it.
+pub fn validate(subject: impl Display, body: Value) -> Call<Validation> {
+    Call::new(Method::POST, format!("/subjects/{}/validate", encoded(subject)), Some(body))
+}
