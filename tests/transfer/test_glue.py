@@ -64,3 +64,19 @@ def test_each_uuid_gets_an_id_that_stays(target):
     assert (target.must("GET", "/config/orders"), target.mode("proto")) == ({"compatibilityLevel": "FULL_TRANSITIVE"}, "READONLY")
     create("a-later-one", "JSON", "BACKWARD", '{"type":"object"}')
     assert first.items() < imported().items()
+
+
+@mock_aws
+def test_a_suffix_gives_the_names_of_confluent_and_a_checkpoint_is_reported(target):
+    glue = boto3.client("glue", region_name=REGION)
+    glue.create_registry(RegistryName="shop")
+    glue.create_schema(RegistryId={"RegistryName": "shop"}, SchemaName="orders", DataFormat="AVRO", Compatibility="FULL_ALL",
+                       SchemaDefinition=record("R", "a"))
+    glue_backends["123456789012"][REGION].registries["shop"].schemas["orders"].schema_checkpoint = 2
+    env = {"AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_REGION": REGION,
+           "AWS_ENDPOINT_URL_GLUE": Front(None, lambda call: answer(glue, call)).url}
+    done = run("import", target, "--from-glue", "shop", "--glue-suffix", "-value", "--id-table", "ids.csv", env=env)
+    assert target.must("GET", "/subjects") == ["orders-value"]
+    assert target.must("GET", "/config/orders-value") == {"compatibilityLevel": "FULL_TRANSITIVE"}
+    assert [row["subject"] for row in csv.DictReader(Path("ids.csv").read_text().splitlines())] == ["orders-value"]
+    assert "orders-value: Glue compares new versions only with those from 2 on" in json.dumps(done.answer) + done.notes

@@ -70,6 +70,10 @@ struct SourceFlags {
     /// The CSV file that gets the id of each UUID of Glue
     #[arg(long, value_name = "FILE", conflicts_with_all = ["from", "from_profile", "from_topic_dump", "from_bundle", "from_folder"])]
     id_table: Option<PathBuf>,
+    /// Append this to the name of each schema of Glue; Confluent's serializers look for the topic with -value after it
+    #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
+    #[arg(conflicts_with_all = ["from", "from_profile", "from_topic_dump", "from_bundle", "from_folder"])]
+    glue_suffix: Option<String>,
     /// PEM file of the Ed25519 key whose signature the bundle must have
     #[arg(long, value_name = "FILE", conflicts_with_all = ["from", "from_profile", "from_topic_dump", "from_glue", "from_folder"])]
     public_key: Option<PathBuf>,
@@ -155,7 +159,8 @@ impl SourceFlags {
         } else if let Some(path) = &self.from_folder {
             Origin::folder(path)?
         } else if let Some(registry) = &self.from_glue {
-            Origin::glue(registry, aws_reader("glue", profile()?).await?, workers.workers())
+            let suffix = self.glue_suffix.as_deref().unwrap_or_default();
+            Origin::glue(registry, suffix, aws_reader("glue", profile()?).await?, workers.workers())
         } else {
             Origin::server(workers.open(&Destination::Server(profile()?)).await?, &self.also)
         };

@@ -23,7 +23,12 @@ enum Kind {
     /// With the scopes that are read even if no list has them.
     Server(Api, BTreeSet<Subject>),
     File(PathBuf, Inventory),
-    Glue(String, Box<AwsReader>, Workers),
+    Glue {
+        registry: String,
+        suffix: String,
+        reader: Box<AwsReader>,
+        workers: Workers,
+    },
 }
 
 impl Origin {
@@ -47,9 +52,9 @@ impl Origin {
         Ok(Self(Kind::File(path.into(), folder::read(path, FolderIds::Required)?)))
     }
 
-    /// A registry of AWS Glue.
-    pub fn glue(registry: &str, reader: AwsReader, workers: Workers) -> Self {
-        Self(Kind::Glue(registry.to_owned(), reader.into(), workers))
+    /// A registry of AWS Glue. A subject is the name of a schema, followed by `suffix`.
+    pub fn glue(registry: &str, suffix: &str, reader: AwsReader, workers: Workers) -> Self {
+        Self(Kind::Glue { registry: registry.to_owned(), suffix: suffix.to_owned(), reader: reader.into(), workers })
     }
 }
 
@@ -77,7 +82,8 @@ impl Source {
         match &self.origin.0 {
             Kind::Server(api, _) => api.name.clone(),
             Kind::File(path, _) => path.display().to_string(),
-            Kind::Glue(registry, ..) => format!("Glue {registry}"),
+            Kind::Glue { registry, suffix, .. } if suffix.is_empty() => format!("Glue {registry}"),
+            Kind::Glue { registry, suffix, .. } => format!("Glue {registry} with the suffix {suffix}"),
         }
     }
 
@@ -90,9 +96,9 @@ impl Source {
                 (inventory, None)
             }
             Kind::File(_, inventory) => (inventory.clone(), None),
-            Kind::Glue(registry, reader, workers) => {
-                glue::read(reader, registry, *workers).await.map(|(inventory, uuids)| (inventory, Some(uuids)))?
-            }
+            Kind::Glue { registry, suffix, reader, workers } => glue::read(reader, registry, suffix, *workers)
+                .await
+                .map(|(inventory, uuids)| (inventory, Some(uuids)))?,
         };
         let mut inventory = mapping.apply(inventory)?;
         drop_wide_import_modes(&mut inventory);

@@ -13,9 +13,14 @@ use std::collections::{BTreeMap, HashMap};
 pub(crate) type Uuids = BTreeMap<VersionKey, String>;
 
 /// Reads a registry. Every id is 0 until [`assign_ids`].
-pub(crate) async fn read(glue: &AwsReader, registry: &str, workers: Workers) -> Result<(Inventory, Uuids), Failure> {
+pub(crate) async fn read(
+    glue: &AwsReader,
+    registry: &str,
+    suffix: &str,
+    workers: Workers,
+) -> Result<(Inventory, Uuids), Failure> {
     let schemas = list(glue, "AWSGlue.ListSchemas", json!({ "RegistryId": { "RegistryName": registry } })).await?;
-    let read = async |entry: Value| read_schema(glue, registry, member(&entry, "SchemaName")?).await;
+    let read = async |entry: Value| read_schema(glue, registry, member(&entry, "SchemaName")?, suffix).await;
     let (mut inventory, mut uuids) = (Inventory::default(), Uuids::new());
     for (part, named) in workers.each("reading", schemas, read).await? {
         inventory.versions.extend(part.versions);
@@ -26,14 +31,27 @@ pub(crate) async fn read(glue: &AwsReader, registry: &str, workers: Workers) -> 
     Ok((inventory, uuids))
 }
 
-async fn read_schema(glue: &AwsReader, registry: &str, name: &str) -> Result<(Inventory, Uuids), Failure> {
+async fn read_schema(
+    glue: &AwsReader,
+    registry: &str,
+    name: &str,
+    suffix: &str,
+) -> Result<(Inventory, Uuids), Failure> {
     let request = json!({ "SchemaId": { "RegistryName": registry, "SchemaName": name } });
     let schema = glue.call("AWSGlue.GetSchema", &request).await?;
-    let (subject, mut part, mut uuids) = (Subject::parse(name), Inventory::default(), Uuids::new());
+    let (subject, mut part, mut uuids) =
+        (Subject::parse(&format!("{name}{suffix}")), Inventory::default(), Uuids::new());
     match member::<&str>(&schema, "Compatibility")? {
         "DISABLED" => part.set(SettingKind::Mode, subject.clone(), json!("READONLY"))?,
         level => {
             part.set(SettingKind::Config, subject.clone(), json!({ LEVEL: level.replace("_ALL", "_TRANSITIVE") }))?;
+            if let Some(first) =
+                schema["SchemaCheckpoint"].as_u64().filter(|&first| first > 1 && level.ends_with("_ALL"))
+            {
+                part.notes.insert(format!(
+                    "{subject}: Glue compares new versions only with those from {first} on, and registrar with all of them"
+                ));
+            }
         }
     }
     for entry in list(glue, "AWSGlue.ListSchemaVersions", request).await? {
