@@ -54,7 +54,7 @@ def rest_api(request, stage="prod", user_arn=None, authorizer=None, called=None)
 
 def function_url(request):
     headers = by_name((name.lower(), value) for name, value in request.headers)
-    cookies = [cookie.strip() for value in headers.pop("cookie", []) for cookie in value.split(";")]
+    cookies = [cookie.strip() for value in headers.get("cookie", []) for cookie in value.split(";")]
     context = {"stage": "$default", "apiId": "abc", "domainName": "abc.lambda-url.us-east-1.on.aws",
                "http": {"method": request.method, "sourceIp": request.address}}
     return {"version": "2.0", "rawPath": request.path, "rawQueryString": request.query, "requestContext": context,

@@ -12,7 +12,7 @@ pub(super) async fn signer(service: &str, profile: &Profile) -> Result<Signer, S
     signer_of(service, &load(profile).await?, profile)
 }
 
-async fn load(profile: &Profile) -> Result<SdkConfig, String> {
+pub(super) async fn load(profile: &Profile) -> Result<SdkConfig, String> {
     let options = ClientOptions::new(Trust::System.unless_aws_bundle(variable)?, timeout(profile)?);
     let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(sdk_client(options));
     if let Some(region) = profile.get(Setting::Sigv4Region) {

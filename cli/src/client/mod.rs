@@ -2,13 +2,15 @@
 
 mod aws;
 mod flags;
+mod iam;
 mod network;
 mod owner;
 mod profile;
 
 pub(crate) use aws::aws_reader;
 pub(crate) use flags::{ClientFlags, ServerFlags};
-pub(crate) use profile::Profile;
+pub(crate) use iam::iam;
+pub(crate) use profile::{Profile, variable};
 
 use crate::failure::{Exit, Failure};
 use owner::Owner;

@@ -83,11 +83,16 @@ enum ProfileOrigin {
 }
 
 /// Returns a variable of the environment, unless it is empty.
-pub(super) fn variable(name: &str) -> Option<String> {
+pub(crate) fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 impl Profile {
+    /// Returns the settings for a command that calls no registry.
+    pub(super) fn empty() -> Self {
+        Self { values: std::iter::empty().collect(), origin: ProfileOrigin::Environment { prefix: "" } }
+    }
+
     /// Takes the first of: `name`, `url`, the profile or the URL that the environment names, the profile `default`.
     ///
     /// `prefix` stands before each variable. A second registry has one, such as `SOURCE_`, and has no default profile.

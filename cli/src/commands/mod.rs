@@ -29,6 +29,7 @@ mod register;
 pub(crate) mod serve;
 mod stats;
 mod subjects;
+mod table;
 pub(crate) mod upgrade;
 mod verify;
 mod versions;
@@ -84,6 +85,8 @@ pub(crate) enum ToolCommand {
     Infer(infer::Infer),
     /// Create, list, rotate and revoke API keys
     Keys(keys::Keys),
+    /// Create the DynamoDB table and the IAM role for `cargo lambda deploy`
+    Table(table::Table),
     /// Show how many subjects, versions and schemas a registrar has
     Stats(stats::Stats),
     /// Find out who may do what
@@ -122,6 +125,7 @@ impl ToolCommand {
             Self::Decode(command) => command.run().await,
             Self::Infer(command) => command.run().await,
             Self::Keys(command) => command.run().await,
+            Self::Table(command) => command.run().await,
             Self::Stats(command) => command.run().await,
             Self::Auth(command) => command.run().await,
         }

@@ -5,6 +5,7 @@ use crate::fault::{classify, unbuildable};
 use crate::item::{PK, SK};
 use aws_sdk_dynamodb::error::SdkError;
 use aws_sdk_dynamodb::operation::create_table::CreateTableError;
+use aws_sdk_dynamodb::operation::create_table::builders::CreateTableFluentBuilder;
 use aws_sdk_dynamodb::operation::describe_table::DescribeTableError;
 use aws_sdk_dynamodb::types::{
     AttributeDefinition, BillingMode, KeySchemaElement, KeyType, ScalarAttributeType, TableStatus,
@@ -12,8 +13,12 @@ use aws_sdk_dynamodb::types::{
 use registrar_store::table::Fault;
 
 impl DynamoDb {
-    /// With on-demand billing.
     pub(crate) async fn create_table(&self) -> Result<(), Fault> {
+        created(self.creation()?.send().await)
+    }
+
+    /// The call that creates the table, with on-demand billing.
+    pub(crate) fn creation(&self) -> Result<CreateTableFluentBuilder, Fault> {
         let mut call = self.client.create_table().table_name(&self.table).billing_mode(BillingMode::PayPerRequest);
         for (name, key_type) in [(PK, KeyType::Hash), (SK, KeyType::Range)] {
             let key =
@@ -21,10 +26,7 @@ impl DynamoDb {
             let attribute = AttributeDefinition::builder().attribute_name(name).attribute_type(ScalarAttributeType::S);
             call = call.key_schema(key).attribute_definitions(attribute.build().map_err(unbuildable)?);
         }
-        match call.send().await {
-            Err(error) if !exists_already(&error) => Err(classify(&error)),
-            _ => Ok(()),
-        }
+        Ok(call)
     }
 
     /// Whether DynamoDB says that it is creating the table. One attempt.
@@ -49,6 +51,14 @@ impl DynamoDb {
             }
             Err(error) => Err(classify(&error)),
         }
+    }
+}
+
+/// A table that exists already is no failure.
+pub(crate) fn created<T>(answer: Result<T, SdkError<CreateTableError>>) -> Result<(), Fault> {
+    match answer {
+        Err(error) if !exists_already(&error) => Err(classify(&error)),
+        _ => Ok(()),
     }
 }
 

@@ -9,6 +9,7 @@ use std::error::Error;
 /// An earlier attempt at a transaction is still at work.
 const IN_PROGRESS: &str = "TransactionInProgressException";
 
+const DENIED: &str = "AccessDeniedException";
 const NO_TABLE: &str = "ResourceNotFoundException";
 
 /// Parts of the messages about an item or a transaction that is too large. The code is that of every invalid request. The last
@@ -28,7 +29,7 @@ const PASSING: [&str; 8] = [
 ];
 
 const REFUSED: [&str; 8] = [
-    "AccessDeniedException",
+    DENIED,
     "ExpiredTokenException",
     "IncompleteSignatureException",
     "InvalidSignatureException",
@@ -41,6 +42,11 @@ const REFUSED: [&str; 8] = [
 /// Whether the table does not exist, or is still being created.
 pub fn is_missing_table(error: &StoreError) -> bool {
     matches!(error, StoreError::Refused(why) if why.starts_with(NO_TABLE))
+}
+
+/// Whether the credentials lack a permission.
+pub fn is_denied(error: &StoreError) -> bool {
+    matches!(error, StoreError::Refused(why) if why.starts_with(DENIED))
 }
 
 /// Whether the certificate of the endpoint was not accepted.

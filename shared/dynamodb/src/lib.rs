@@ -6,13 +6,14 @@ mod expression;
 mod fault;
 mod item;
 mod late_roots;
+mod protect;
 mod read;
 mod tls;
 mod units;
 mod write;
 
 pub use connect::Connection;
-pub use fault::{is_bad_certificate, is_missing_table};
+pub use fault::{is_bad_certificate, is_denied, is_missing_table};
 pub use item::from_sdk;
 pub use registrar_net::AwsEndpoint;
 pub use tls::Authorities;

@@ -2,6 +2,7 @@
 
 use crate::audit_log::AuditLog;
 use crate::epilogue::Epilogue;
+use crate::missing::Missing;
 use crate::secrets::Secrets;
 use crate::{Answer, Error, EventConfig, Front, fronts, handle_in_time, key_use};
 use registrar_http::HttpService;
@@ -13,6 +14,7 @@ pub(crate) struct Function {
     pub(crate) service: HttpService,
     pub(crate) config: EventConfig,
     pub(crate) store: Store,
+    pub(crate) missing: Missing,
     /// `None` if no issuer has a secret in Secrets Manager.
     pub(crate) secrets: Option<Secrets>,
     /// `None` if the schedule is not among the fronts.
@@ -34,7 +36,7 @@ impl Function {
                 Err(format!("{} does not name {front}", fronts::VARIABLE))
             }
             _ => {
-                return handle_in_time(&self.service, &self.config, self.secrets.as_ref(), event, limit)
+                return handle_in_time(&self.service, &self.config, self.secrets.as_ref(), &self.missing, event, limit)
                     .await
                     .map(Some);
             }

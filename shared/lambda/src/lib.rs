@@ -20,6 +20,7 @@ mod kek_keys;
 mod key_use;
 mod keys;
 mod kms;
+mod missing;
 mod peer;
 mod request;
 mod run;
@@ -35,6 +36,7 @@ pub use run::{InitError, run, run_pages};
 
 use event::{Event, EventSource};
 use http::StatusCode;
+use missing::Missing;
 use registrar_http::{AccessMode, AnswerLimit, HttpService};
 use registrar_store::TimeLimit;
 use secrets::Secrets;
@@ -56,6 +58,8 @@ pub struct EventConfig {
     pub mode: AccessMode,
     /// Whether every listener of the load balancer verifies client certificates, and so replaces their header.
     pub load_balancer_mtls: bool,
+    /// Whether the gateway is that of `sam local`, which has no TLS and decodes paths.
+    pub is_sam_local: bool,
 }
 
 impl Default for EventConfig {
@@ -69,13 +73,14 @@ impl Default for EventConfig {
             fronts: vec![Front::RestApi, Front::FunctionUrl, Front::LoadBalancer],
             mode: AccessMode::Keys,
             load_balancer_mtls: false,
+            is_sam_local: false,
         }
     }
 }
 
 /// Answers one event. An event that is no HTTP request is an error.
 pub async fn handle(service: &HttpService, config: &EventConfig, event: Value) -> Result<Answer, Error> {
-    handle_in_time(service, config, None, event, TimeLimit::Within(time::LONGEST)).await
+    handle_in_time(service, config, None, &Missing::default(), event, TimeLimit::Within(time::LONGEST)).await
 }
 
 /// As [`handle`], with a limit of time. `secrets` is `None` if no issuer has one in Secrets Manager.
@@ -83,6 +88,7 @@ async fn handle_in_time(
     service: &HttpService,
     config: &EventConfig,
     secrets: Option<&Secrets>,
+    missing: &Missing,
     event: Value,
     limit: TimeLimit,
 ) -> Result<Answer, Error> {
@@ -94,8 +100,9 @@ async fn handle_in_time(
         return Ok(answer::write(source, refuse(StatusCode::NOT_IMPLEMENTED, HTTP_API)));
     };
     if is_mixed || !config.fronts.contains(&front) {
-        tracing::warn!(%front, is_mixed, "{OTHER_FRONT}");
-        return Ok(answer::write(source, refuse(StatusCode::FORBIDDEN, OTHER_FRONT)));
+        let advice = if is_mixed { String::new() } else { format!("; to serve it, add {front} to that variable") };
+        tracing::warn!(%front, is_mixed, "{OTHER_FRONT}{advice}");
+        return Ok(answer::write(source, refuse(StatusCode::FORBIDDEN, &format!("{OTHER_FRONT}{advice}"))));
     }
     let peer = peer::of(&event, config);
     let target = request::target(&event, config)?;
@@ -104,7 +111,7 @@ async fn handle_in_time(
         secrets.read_for(&target, &headers).await;
     }
     let bytes = if source == EventSource::Alb { config.max_alb_answer_bytes } else { config.max_answer_bytes };
-    let response = match request::build(event, target) {
+    let mut response = match request::build(event, target) {
         Ok(mut request) => {
             request.extensions_mut().insert(AnswerLimit(bytes));
             request.extensions_mut().insert(peer);
@@ -113,6 +120,7 @@ async fn handle_in_time(
         }
         Err(refused) => refuse(refused.status(), refused.message()),
     };
+    missing.explain(&mut response);
     Ok(answer::write(source, response))
 }
 

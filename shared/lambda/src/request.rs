@@ -39,6 +39,9 @@ const QUERY: &AsciiSet = &ENCODED.remove(b'&');
 /// The characters to escape in an encoded path.
 const PATH: &AsciiSet = &QUERY.add(b'?');
 
+/// The characters to escape in a path that `sam local` has decoded. No member of its event shows which slashes were encoded.
+const DECODED_PATH: &AsciiSet = &PATH.add(b'%');
+
 /// Why an event cannot become a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Refused {
@@ -66,7 +69,7 @@ impl Refused {
 
 /// Returns path and query as the client sent them. An event without a path is no HTTP request.
 pub(crate) fn target(event: &Event, config: &EventConfig) -> Result<String, Error> {
-    let path = raw_path(event, &config.base_path)?;
+    let path = raw_path(event, config)?;
     let query = raw_query(event.source, &event.query);
     Ok(if query.is_empty() { path } else { format!("{path}?{query}") })
 }
@@ -93,10 +96,11 @@ pub(crate) fn build(event: Event, target: String) -> Result<Request<Bytes>, Refu
 }
 
 /// The path as sent. Characters that a URI may not contain, which no gateway passes on, are escaped.
-fn raw_path(event: &Event, base_path: &str) -> Result<String, Error> {
+fn raw_path(event: &Event, config: &EventConfig) -> Result<String, Error> {
     let path = event.path.as_deref().ok_or_else(|| Error::not_http("it has no path"))?;
     let path = without_stage(path, event.stage.as_deref());
-    let path = escape(strip_base(path, base_path).unwrap_or(path), PATH);
+    let escaped = if config.is_sam_local && event.source == EventSource::Rest { DECODED_PATH } else { PATH };
+    let path = escape(strip_base(path, &config.base_path).unwrap_or(path), escaped);
     Ok(if path.starts_with('/') { path } else { format!("/{path}") })
 }
 

@@ -7,6 +7,7 @@ use crate::epilogue::Epilogue;
 use crate::function::Function;
 use crate::kek_keys::{self, KekKeys};
 use crate::keys::DataKeys;
+use crate::missing::{self, Missing};
 use crate::secrets::{self, Secrets};
 use crate::signing_key::{self, SecretKey};
 use crate::{Front, keys, kms, settings, time};
@@ -18,10 +19,11 @@ use registrar_http::{Access, CodecOptions, Pages, ServedPages, service, start_lo
 use registrar_identity::Issuers;
 use registrar_registry::Registry;
 use registrar_settings::{declared, unknown_variables};
-use registrar_store::table::counted;
+use registrar_store::table::{Observed, counted};
 use registrar_store::{Runtime, Store, StoreError};
 use serde_json::Value;
 use std::fmt;
+use std::future::ready;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use tokio::time::{Instant, timeout_at};
@@ -73,14 +75,23 @@ async fn run_with(
     for warning in unknown_variables(std::env::vars_os()) {
         tracing::warn!("{warning}");
     }
+    if lookup(declared::REGISTRAR_TABLE.name()).is_none() {
+        let answer =
+            |event: LambdaEvent<Value>| ready(missing::without_table(event.payload).map_err(|error| failed(&error)));
+        return lambda_runtime::run(service_fn(answer)).await;
+    }
     let function = &init(access, codecs, pages, lookup).await?;
     let answer = move |event: LambdaEvent<Value>| async move {
         let limit = time::limit(SystemTime::now(), event.context.deadline());
         let answer = function.invoke(event.payload, limit).await;
         function.epilogue.run(&function.store).await;
-        answer.map_err(|error| Diagnostic { error_type: "EventFailed".to_owned(), error_message: error.to_string() })
+        answer.map_err(|error| failed(&error))
     };
     lambda_runtime::run(service_fn(answer)).await
+}
+
+fn failed(error: &crate::Error) -> Diagnostic {
+    Diagnostic { error_type: "EventFailed".to_owned(), error_message: error.to_string() }
 }
 
 async fn init(
@@ -92,14 +103,17 @@ async fn init(
     let end = Instant::now() + INIT_TIMEOUT;
     let (mut settings, config) = settings::read(access, &lookup).map_err(InitError)?;
     settings.http.codecs = codecs;
-    settings.http.pages.served = pages.map(|pages| served(pages, &lookup)).transpose()?;
+    settings.http.pages.served = pages.map(|pages| served(pages, !config.is_sam_local, &lookup)).transpose()?;
     let secrets = secrets_of(settings.http.gate.issuers.clone(), pages.is_some(), &lookup)?;
     let audit_log = || AuditLog::new(&lookup, settings.http.audit.copy_delay_seconds).map_err(InitError);
     let audit_log = config.fronts.contains(&Front::AuditSchedule).then(audit_log).transpose()?;
     let connection = connection(&lookup)?;
     let metrics = EmbeddedMetrics::install(&connection.table, &settings.http.values).map_err(InitError)?;
     let epilogue = Epilogue { metrics, traces: settings.http.telemetry.traces.clone() };
-    let store = Store::new(counted(Arc::new(DynamoDb::connect(connection, &Runtime::system()))), Runtime::system());
+    let missing = Missing::default();
+    let table =
+        Observed { table: Arc::new(DynamoDb::connect(connection, &Runtime::system())), observer: missing.clone() };
+    let store = Store::new(counted(Arc::new(table)), Runtime::system());
     let writes = access == Access::All && !settings.http.replica;
     let keys = both_waits(end, data_keys(&store, &lookup), store.check_layout(writes)).await?;
     if let Some(listed) = listed_keys(&keys, &lookup)? {
@@ -110,13 +124,17 @@ async fn init(
     if timeout_at(end, service.prepare()).await.is_err() {
         tracing::warn!("the policy was not read at init");
     }
-    Ok(Function { service, config, store, secrets, audit_log, epilogue })
+    Ok(Function { service, config, store, missing, secrets, audit_log, epilogue })
 }
 
-fn served(pages: &'static dyn Pages, lookup: &impl Fn(&str) -> Option<String>) -> Result<ServedPages, InitError> {
+fn served(
+    pages: &'static dyn Pages,
+    has_tls: bool,
+    lookup: &impl Fn(&str) -> Option<String>,
+) -> Result<ServedPages, InitError> {
     let client = AwsClient::new(secrets::SERVICE, lookup).map_err(InitError)?;
     let signing_key = Arc::new(SecretKey::new(client, needed(lookup, signing_key::VARIABLE)?));
-    Ok(ServedPages { pages, signing_key, are_alone: true, has_tls: true })
+    Ok(ServedPages { pages, signing_key, are_alone: true, has_tls })
 }
 
 fn secrets_of(

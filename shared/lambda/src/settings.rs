@@ -36,6 +36,7 @@ pub(crate) fn read(
         fronts: fronts::parse(&values.get(&declared::REGISTRAR_FRONTS), mode, access == Access::All && !http.replica)?,
         mode,
         load_balancer_mtls: values.get(&declared::REGISTRAR_LOAD_BALANCER_MTLS),
+        is_sam_local: lookup("AWS_SAM_LOCAL").is_some_and(|value| value == "true"),
         ..EventConfig::default()
     };
     Ok((settings, config))

@@ -56,6 +56,11 @@ impl Store {
         Ok(self.retry_call(|| self.shared.table.ready()).await?)
     }
 
+    /// Whether any version of registrar has marked the table as its own.
+    pub async fn has_layout(&self) -> Result<bool, StoreError> {
+        Ok(self.get(&Key::Layout).await?.is_some())
+    }
+
     /// Checks that this version can read the table: one read, which also opens the connection. An empty table has no
     /// layout yet; with `write_if_absent` it gets one.
     pub async fn check_layout(&self, write_if_absent: bool) -> Result<(), StoreError> {

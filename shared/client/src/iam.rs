@@ -1,0 +1,64 @@
+//! The two calls of IAM that make the role of a function. IAM takes forms and answers XML.
+
+use crate::failure::reason;
+use crate::{Exit, Failure, Signer};
+use http::header::CONTENT_TYPE;
+use http::{Request, Uri};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use registrar_net::HttpsClient;
+use serde_json::Value;
+
+/// A client of IAM. It makes one attempt at each call.
+pub struct Iam {
+    url: Uri,
+    signer: Signer,
+    client: HttpsClient,
+}
+
+impl Iam {
+    /// Returns a client of the service at `url`.
+    pub fn new(client: HttpsClient, url: Uri, signer: Signer) -> Self {
+        Self { url, signer, client }
+    }
+
+    /// Creates a role unless it exists, sets its inline policy of that name, and returns the role's ARN. It may be repeated.
+    pub async fn put_role(&self, name: &str, trust: &Value, policy: (&str, &Value)) -> Result<String, Failure> {
+        let role = ("RoleName", name);
+        let mut described = self.call("CreateRole", &[role, ("AssumeRolePolicyDocument", &trust.to_string())]).await;
+        if described.as_ref().is_err_and(|failure| failure.message.contains("EntityAlreadyExists")) {
+            described = self.call("GetRole", &[role]).await;
+        }
+        let arn = element(&described?, "Arn").ok_or("the response of IAM has no ARN")?.to_owned();
+        self.call("PutRolePolicy", &[role, ("PolicyName", policy.0), ("PolicyDocument", &policy.1.to_string())])
+            .await?;
+        Ok(arn)
+    }
+
+    async fn call(&self, action: &str, members: &[(&str, &str)]) -> Result<String, Failure> {
+        let members =
+            members.iter().map(|(name, value)| format!("{name}={}", utf8_percent_encode(value, NON_ALPHANUMERIC)));
+        let form = format!("Action={action}&Version=2010-05-08&{}", members.collect::<Vec<_>>().join("&"));
+        let request = Request::post(&self.url).header(CONTENT_TYPE, "application/x-www-form-urlencoded");
+        let mut request = request.body(form.into()).map_err(|error| error.to_string())?;
+        self.signer.sign(&mut request).await?;
+        let unreachable =
+            |failure| Exit::Unavailable.because(format!("cannot call {}: {}", self.url, reason(&failure)));
+        let response = self.client.send(request).await.map_err(unreachable)?;
+        let (status, xml) = (response.status(), String::from_utf8_lossy(response.body()).into_owned());
+        if status.is_success() {
+            return Ok(xml);
+        }
+        let exit = match status.as_u16() {
+            401 | 403 => Exit::Denied,
+            500.. => Exit::Unavailable,
+            _ => Exit::Failed,
+        };
+        let [code, message] = ["Code", "Message"].map(|name| element(&xml, name).unwrap_or("-"));
+        Err(exit.because(format!("iam:{action} answers {status}: {code}: {message}")))
+    }
+}
+
+/// Returns the text of the first element of this name.
+fn element<'a>(xml: &'a str, name: &str) -> Option<&'a str> {
+    Some(xml.split_once(&format!("<{name}>"))?.1.split_once(&format!("</{name}>"))?.0)
+}

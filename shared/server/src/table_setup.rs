@@ -1,0 +1,87 @@
+//! The DynamoDB table of a deployment that no template makes.
+
+use crate::dynamodb;
+use registrar_dynamodb::{DynamoDb, is_missing_table};
+use registrar_store::table::Fault;
+use registrar_store::{Runtime, Store, StoreError};
+use std::sync::Arc;
+use std::time::Duration;
+
+const PAUSE: Duration = Duration::from_secs(2);
+/// How many pauses a call may take while DynamoDB says that it is busy, and while it does not answer.
+const BUSY_PAUSES: u32 = 300;
+const LOST_PAUSES: u32 = 3;
+
+/// A table by its name, which need not exist. Each error is one line.
+pub struct TableSetup {
+    name: String,
+    table: DynamoDb,
+}
+
+impl TableSetup {
+    /// Takes credentials, and the region and endpoint that are not given, from the AWS configuration.
+    pub async fn connect(name: &str, endpoint: Option<String>, region: Option<String>) -> Result<Self, String> {
+        Ok(Self { name: name.to_owned(), table: dynamodb::connect(name, endpoint, region).await? })
+    }
+
+    /// Returns the ARN of the table.
+    pub async fn arn(&self) -> Result<String, String> {
+        repeated(async || self.table.arn().await).await.map_err(|error| self.worded(&error))
+    }
+
+    /// Creates the table as `template.yaml` does, and returns whether it was missing. A table that exists gets the protections that it
+    /// lacks, so a run that was interrupted can be repeated.
+    pub async fn create(&self) -> Result<bool, String> {
+        self.try_create().await.map_err(|error| self.worded(&error))
+    }
+
+    async fn try_create(&self) -> Result<bool, StoreError> {
+        let is_new = match repeated(async || self.table.arn().await).await {
+            Err(error) if is_missing_table(&error) => true,
+            found => found.map(|_| false)?,
+        };
+        if is_new {
+            repeated(async || self.table.create_protected().await).await?;
+        }
+        // This waits while the table is being created.
+        dynamodb::create_if_missing(&self.table).await?;
+        // Expiry could delete the items of another program.
+        let store = Store::new(Arc::new(self.table.clone()), Runtime::system());
+        if !repeated(async || self.table.is_empty().await).await? && !store.has_layout().await? {
+            return Err(StoreError::Refused(
+                "it has items that registrar has not written; choose another name".to_owned(),
+            ));
+        }
+        repeated(async || self.table.protect().await).await?;
+        Ok(is_new)
+    }
+
+    fn worded(&self, error: &StoreError) -> String {
+        match error {
+            _ if is_missing_table(error) => {
+                format!("table {}: it does not exist in this region; run `registrar table create`", self.name)
+            }
+            StoreError::Refused(why) => format!("table {}: {why}", self.name),
+            _ => format!("table {}: {error}", self.name),
+        }
+    }
+}
+
+async fn repeated<T>(attempt: impl AsyncFn() -> Result<T, Fault>) -> Result<T, StoreError> {
+    let mut pauses = 0;
+    loop {
+        let (why, limit) = match attempt().await {
+            Ok(value) => return Ok(value),
+            Err(Fault::Final(error)) => return Err(error),
+            Err(Fault::Lost(why)) => (why, LOST_PAUSES),
+            Err(Fault::Busy(why)) => (why, BUSY_PAUSES),
+            Err(Fault::Conflict(_)) => ("other writers are at work".to_owned(), BUSY_PAUSES),
+        };
+        if pauses >= limit {
+            return Err(StoreError::Exhausted(why));
+        }
+        tracing::info!("waiting for the table: {why}");
+        tokio::time::sleep(PAUSE).await;
+        pauses += 1;
+    }
+}
