@@ -318,7 +318,7 @@ Resources:
     # checkov:skip=CKV_AWS_73:The parameter Tracing switches it on.
     # checkov:skip=CKV_AWS_76:The parameter AccessLog switches it on. It needs a role of the whole account.
     Type: AWS::Serverless::Api
-    # The body names the aliases as text, the form that `sam local` reads, so CloudFormation sees no reference to them.
+    # The body names the aliases as text, so CloudFormation sees no reference to them.
     DependsOn: [ReadFunctionAliaslive, WriteFunctionAliaslive]
     Properties:
       StageName: !Ref StageName

@@ -73,7 +73,7 @@ def enable_expiry(dynamodb, table):
 
 
 def unused_ids(dynamodb, arguments):
-    """Prints a range above the counters of all contexts. Only counters have the attribute `n` (docs/internals/storage.md)."""
+    """Prints a range above the counters of all contexts. Drafts have an attribute `n` too, which can only raise the range."""
     pages = dynamodb.get_paginator("scan").paginate(TableName=arguments.source, ConsistentRead=True,
                                                     FilterExpression="attribute_exists(n)")
     counters = [int(item["n"]["N"]) for page in pages for item in page["Items"]]

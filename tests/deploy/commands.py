@@ -50,7 +50,7 @@ def the_documented_commands_have_valid_parameters(_):
     text = "".join(page.read_text() for page in sorted(ROOT.glob("docs/operate/*.md")))
     text = text.replace("\\\n", "")
     with built():
-        deploys = [options(line) for line in re.findall(r"^ *(sam deploy .*)", text, re.M)]
+        deploys = [options(line) for line in re.findall(r"^ *(sam deploy .*)", text, re.M) if "emulator" not in line]
     same({deploy["config_env"] for deploy in deploys}, set(VARIANTS))
     for deploy in deploys:
         given = deploy["parameter_overrides"]

@@ -4,9 +4,7 @@ import json
 import re
 from fnmatch import fnmatchcase
 
-from deploy.stack import APIS, UI, Stack, on, same, source
-from samcli.lib.providers.api_provider import ApiProvider
-from samcli.lib.providers.sam_stack_provider import SamLocalStackProvider
+from deploy.stack import APIS, UI, Stack, on, same
 from serve.paths import ROOT
 
 ANY = "x-amazon-apigateway-any-method"
@@ -115,12 +113,6 @@ def only_the_codecs_reach_their_function_which_only_reads(variant):
 def each_path_takes_every_method(variant):
     for methods in Stack(variant, **UI).body["paths"].values():
         same(set(methods) - {"post", "parameters"}, {"get", "head", ANY})
-
-
-@on("default")
-def sam_local_finds_a_function_for_each_path(variant):
-    stacks, _ = SamLocalStackProvider.get_stacks(str(source("template.yaml")))
-    same({route.path for route in ApiProvider(stacks).routes}, set(Stack(variant).body["paths"]))
 
 
 @on("load-balancer")

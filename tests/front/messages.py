@@ -9,14 +9,12 @@ from serve.process import binary
 
 
 @on("default")
-def messages_are_decoded_only_with_the_parameter_and_a_key(variant, cloud):
-    for codecs, expected in ("true", (200, 21)), ("false", (404, None)):
-        with deployed(variant, cloud, Codecs=codecs) as registry:
-            key, body = bearer(registry.admin_key), {"message": "AAAAAAEq"}
-            same(register(registry, "numbers", key), 200)
-            answer = Http(registry.url).post("/x/decode", body, headers=key)
-            same((answer.status, answer.json.get("value")), expected)
-            same(Http(registry.url).post("/x/decode", body).status, 401)
+def without_the_parameter_no_message_is_decoded(variant, cloud):
+    """tests/emulator/test_sam_deploy.py has the stack with the function."""
+    with deployed(variant, cloud) as registry:
+        key = bearer(registry.admin_key)
+        same(register(registry, "numbers", key), 200)
+        same(Http(registry.url).post("/x/decode", {"message": "AAAAAAEq"}, headers=key).status, 404)
 
 
 @on("default")

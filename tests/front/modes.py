@@ -19,10 +19,8 @@ def signed(access_key):
 
 
 @on(*FRONTS)
-def a_new_stack_answers_only_its_probes(variant, cloud):
+def a_challenge_has_the_name_that_the_front_gives_it(variant, cloud):
     with deployed(variant, cloud) as registry:
-        same(rights(registry), UNKNOWN)
-        same([get(registry, path).status for path in PROBES + ["/", "/x/keys"]], [200, 200, 200, 401, 401])
         same([name for name in get(registry, "/subjects").headers if "authenticate" in name],
              ["www-authenticate" if variant == "load-balancer" else "x-amzn-remapped-www-authenticate"])
 

@@ -52,7 +52,7 @@ def without_program() -> list[Stage]:
         Stage("eslint", [f"{LINT} javascript"], tools=["node-lint"], quick=True),
         Stage("runner", [f"{PYTEST} tests/runner"], needs=["python"]),
         Stage("licences", ["cargo-deny --locked --log-level warn check --hide-inclusion-graph licenses bans sources"], needs=["python"]),
-        Stage("template", ["cfn-lint template.yaml infra/*.yaml"], sample=["python tests/deploy/run.py --first-variant"], needs=["python"],
+        Stage("template", ["cfn-lint template.yaml infra/*.yaml infra/local/template.yaml"], sample=["python tests/deploy/run.py --first-variant"], needs=["python"],
               long=["python tests/deploy/run.py", *(f"sam validate --lint --region us-east-1 --template {name}" for name in TEMPLATES)]),
         # A check that is skipped has its reason in the resource. A template that checkov cannot parse is a failure, too.
         Stage("checkov", [f"CKV_PARSE_ERROR_FAIL=true CKV_SKIP_PACKAGE_UPDATE_CHECK=true {venv('checkov', 'checkov')} --skip-download "
@@ -85,6 +85,10 @@ def compilations() -> list[Stage]:
               compiles=True, quick=True, on_request=True),
         Stage("clippy", [f"{RUST} clippy"], compiles=True, quick=True),
         Stage("compiles", [f"{RUST} compilations"], compiles=True),
+        # As a user builds it: optimized for size, with zig as the C compiler. It shares nothing with the other builds.
+        Stage("arm64", compiles=True, tools=["arm64"], needs=PROGRAM, long=[
+            f"env -u CARGO_LAMBDA_GLOBAL CARGO_TARGET_DIR={target('arm64')} sam build WriteFunction --build-dir {target('sam-arm64')} "
+            f"&& python tests/lambda/arm64.py {target('sam-arm64/WriteFunction/bootstrap')}"]),
         # From the last commit, with the features and in a folder of its own: the first time, its processor time is that of a clean build.
         Stage("cargo-install", compiles=True, tools=["curl"], long=[
             f"cargo install --locked --force --git {quote(ROOT.as_uri())} registrar --root {target('installed')} "
@@ -136,6 +140,8 @@ def with_program() -> list[Stage]:
         Stage("install", [f"python tests/install/run.py {venv('install', '')}"], tools=["python-install"], needs=PROGRAM),
         Stage("image", ["python tests/install/image.py"], needs=PROGRAM),
         Stage("lambda", ["python tests/lambda/watch.py"], needs=[*PROGRAM, "sam"]),
+        Stage("emulator", sample=[f"{PYTEST} tests/emulator -m 'not long'"], long=[f"{PYTEST} tests/emulator"],
+              tools=["python-ministack"], needs=[*PROGRAM, "sam"]),
         Stage("hostile", sample=["python tests/serve/hostile/run.py --untimed"], long=["python tests/serve/hostile/run.py"],
               needs=PROGRAM, timed=True),
         Stage("browser", ["python tests/browser/run.py tour mouse defences"], tools=["chromium", "node-browser", "curl"], needs=PROGRAM,

@@ -56,15 +56,34 @@ def node(folder: str) -> None:
     once(ROOT / folder / "node_modules", (ROOT / folder / "package-lock.json").read_text(), install)
 
 
-def debian(program: str, *more: str) -> None:
+def apt_install(*packages: str) -> None:
     """Only CI changes the system."""
-    if not shutil.which(program) and os.environ.get("CI") == "true" and shutil.which("apt-get"):
+    if os.environ.get("CI") == "true" and shutil.which("apt-get"):
         apt = [*([] if os.geteuid() == 0 else ["sudo", "--non-interactive"]), "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq"]
         with (LOGS / "apt.lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             run(*apt, "update")
-            run(*apt, "install", "--no-install-recommends", program, *more)
+            run(*apt, "install", "--no-install-recommends", *packages)
+
+
+def debian(program: str, *more: str) -> None:
+    if not shutil.which(program):
+        apt_install(program, *more)
     require(program)
+
+
+def arm64() -> None:
+    """What builds a function for arm64, beside cargo-lambda and zig, and what runs it."""
+    loader, target = Path("/usr/aarch64-linux-gnu/lib/ld-linux-aarch64.so.1"), "aarch64-unknown-linux-gnu"
+    if not (shutil.which("qemu-aarch64") and loader.exists()):
+        apt_install("qemu-user", "libc6-arm64-cross")
+    require("qemu-aarch64")
+    if not loader.exists():
+        raise Missing(loader)
+    if not Path(subprocess.check_output(["rustc", "--print", "target-libdir", "--target", target], text=True).strip()).is_dir():
+        if os.environ.get("CI") != "true":
+            raise Missing(f"Rust target {target}")
+        run("rustup", "target", "add", target)
 
 
 def terraform() -> None:
@@ -99,6 +118,7 @@ TOOLS: dict[str, Callable[[], None]] = {
     "node-browser": partial(node, "tests/browser"),
     "node-clients": partial(node, "tests/clients/node"),
     "node-lint": partial(node, "tests/lint"),
+    "arm64": arm64,
     "chromium": partial(debian, "chromium", "fonts-inter", "fonts-dejavu-core"),
     "curl": partial(debian, "curl"),
     "shellcheck": partial(debian, "shellcheck"),

@@ -1,0 +1,85 @@
+"""What every deployment must serve: confluent-kafka in each format, names that need encoding, and the sign-in to the web UI."""
+import gzip
+import json
+import re
+from urllib.parse import urlencode, urlsplit
+
+from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
+from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
+from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSerializer
+from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
+from confluent_kafka.serialization import MessageField, SerializationContext
+from google.protobuf.descriptor_pb2 import DescriptorProto, FieldDescriptorProto, FileDescriptorProto
+from google.protobuf.message_factory import GetMessages
+
+from serve.http_client import Http
+
+AVRO = json.dumps({"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]})
+JSON = json.dumps({"title": "Order", "type": "object", "properties": {"id": {"type": "integer"}}})
+ID = FieldDescriptorProto(name="id", number=1, type="TYPE_INT64", label="LABEL_OPTIONAL")
+PROTOBUF = FileDescriptorProto(name="order.proto", syntax="proto3", message_type=[DescriptorProto(name="Order", field=[ID])])
+Order = GetMessages([PROTOBUF])["Order"]
+NAMES = ["a/b", "a/versions/1", "50%25 ?é", ":.team:orders"]
+
+
+def client(url, key=None):
+    credentials = {"basic.auth.user.info": ":".join(key.split("_")[1:])} if key else {}
+    return SchemaRegistryClient({"url": url, "timeout": 120} | credentials)
+
+
+def check_formats(url, key):
+    """Producer and consumer have a client each, so that the consumer fetches the schema."""
+    producer, consumer = client(url, key), client(url, key)
+    for topic, value, serializer, deserializer in [
+        ("avro", {"id": 7}, AvroSerializer(producer, AVRO), AvroDeserializer(consumer)),
+        ("json", {"id": 7}, JSONSerializer(JSON, producer), JSONDeserializer(None, schema_registry_client=consumer)),
+        ("protobuf", Order(id=7), ProtobufSerializer(Order, producer), ProtobufDeserializer(Order, schema_registry_client=consumer)),
+    ]:
+        context = SerializationContext(topic, MessageField.VALUE)
+        message = serializer(value, context)
+        assert deserializer(message, context) == value
+        latest = consumer.get_latest_version(topic + "-value")
+        assert (latest.schema_id, latest.schema.schema_type) == (int.from_bytes(message[1:5]), topic.upper())
+
+
+def check_names(url, key, names=NAMES):
+    registry = client(url, key)
+    registry.register_schema("a", Schema('"int"', "AVRO"))
+    for name in names:
+        registry.register_schema(name, Schema('"long"', "AVRO"))
+        assert client(url, key).get_version(name, 1).subject == name
+        assert registry.delete_subject(name) == [1]
+    assert registry.get_versions("a") == [1]
+
+
+def check_gzip(url, headers):
+    api, schema = Http(url), json.dumps({"type": "fixed", "name": "Large", "size": 1, "doc": "x" * 20_000}, separators=(",", ":"))
+    assert api.post("/subjects/large/versions", {"schema": schema}, headers=headers).status == 200
+    answer = api.get("/subjects/large/versions/1", headers=headers | {"Accept-Encoding": "gzip"})
+    assert json.loads(json.loads(gzip.decompress(answer.body))["schema"]) == json.loads(schema)
+
+
+def signed_in_page(url, key, scheme):
+    """Signs in as a browser does that has reached the web UI by `scheme`, and returns the list of subjects."""
+    pages, cookies = Http(url + "/ui"), {}
+
+    def send(method, path, body=None, **headers):
+        headers |= {"Accept": "text/html", "Cookie": "; ".join(cookies.values())}
+        pages.connection.request(method, pages.prefix + path, body, headers)
+        answer = pages.connection.getresponse()
+        cookies.update((cookie.split("=")[0], cookie.split(";")[0]) for cookie in answer.headers.get_all("set-cookie", []))
+        return answer.status, answer.headers.get("location"), answer.read().decode()
+
+    status, _, page = send("GET", "/subjects")
+    assert status == 303, page
+    form = send("GET", "/sign-in")[2]
+    stylesheet = re.search(r'href="([^"]+\.css[^"]*)"', form)[1]
+    assert stylesheet.startswith(pages.prefix) and send("GET", stylesheet.removeprefix(pages.prefix))[0] == 200
+    _, key_id, secret = key.split("_", 2)
+    filled = urlencode({"token": re.search(r'name="token" value="([^"]+)"', form)[1], "key": key_id, "secret": secret})
+    origin = f"{scheme}://{urlsplit(url).netloc}"
+    status, location, page = send("POST", "/sign-in", filled, Origin=origin, **{"Content-Type": "application/x-www-form-urlencoded"})
+    assert (status, urlsplit(location or "").path) == (303, pages.prefix + "/subjects"), page
+    status, _, page = send("GET", "/subjects")
+    assert status == 200
+    return page

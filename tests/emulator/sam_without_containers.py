@@ -1,0 +1,36 @@
+"""The SAM CLI, in which a process replaces each container. Its options, templates, gateway and environment are SAM's own."""
+import json
+import sys
+import threading
+from pathlib import Path
+from types import SimpleNamespace
+
+sys.path[0] = str(Path(__file__).resolve().parents[1])
+sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "lambda"))
+from samcli.cli.main import cli  # noqa: E402
+from samcli.commands.local.cli_common.invoke_context import InvokeContext  # noqa: E402
+from stand_in import Function  # noqa: E402
+
+
+class Processes:
+    """Has the methods of SAM's `LambdaRuntime` that `start-api` calls. The processes end with their process group."""
+
+    def __init__(self):
+        self.functions, self.lock = {}, threading.Lock()
+
+    def invoke(self, config, event, *_, stdout, **__):
+        with self.lock:
+            if config.name not in self.functions:
+                env = config.env_vars.resolve()
+                assert env["REGISTRAR_ENDPOINT"].startswith("http://127.0.0.1:"), env["REGISTRAR_ENDPOINT"]
+                table = SimpleNamespace(url=env["REGISTRAR_ENDPOINT"])
+                self.functions[config.name] = Function(config.code_abs_path + "/bootstrap", table, env["REGISTRAR_TABLE"], env, sys.stderr)
+            stdout.write_str(json.dumps(self.functions[config.name].send(json.loads(event))))
+
+    def clean_running_containers_and_related_resources(self):
+        pass
+
+
+InvokeContext.lambda_runtime = Processes()
+InvokeContext._get_container_manager = staticmethod(lambda *_: None)
+cli(prog_name="sam")
