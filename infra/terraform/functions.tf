@@ -27,7 +27,7 @@ locals {
 
   statements = {
     ReadTable = {
-      Action   = ["dynamodb:GetItem", "dynamodb:BatchGetItem", "dynamodb:Query"]
+      Action   = ["dynamodb:GetItem", "dynamodb:BatchGetItem", "dynamodb:Query", "dynamodb:Scan"]
       Resource = local.table_arn
     }
     WriteTable = {

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from deploy.stack import KEYS, VARIANTS, Stack, on, refuses, same
 
-READ = {"GetItem", "BatchGetItem", "Query"}
+READ = {"GetItem", "BatchGetItem", "Query", "Scan"}
 # TransactWriteItems needs what its parts need.
 WRITE = READ | {"PutItem", "UpdateItem", "DeleteItem", "ConditionCheckItem"}
 

@@ -10,6 +10,7 @@
 
 mod access;
 mod association;
+mod backup;
 mod catalog;
 mod config;
 mod content;
@@ -35,6 +36,7 @@ mod error_reference;
 
 pub use access::{AuditEvent, Explanation, Key, Policy};
 pub use association::{Association, AssociationBatchResponse, AssociationInfo, AssociationResponse, AssociationResult};
+pub use backup::{HashedKey, Inventory, VersionHistory};
 pub use config::{Config, ConfigUpdateRequest, Mode, ModeUpdateRequest};
 pub use content::{Metadata, Rule, RuleSet, SchemaEntity, SchemaReference, SchemaTags};
 pub use content_rules::{ContentRule, Validation, Violation};

@@ -216,6 +216,21 @@ pub fn cluster_id() -> Call<ServerClusterId<'static>> {
     Call::new(Method::GET, "/v1/metadata/id", None)
 }
 
+/// Reads the first page of the inventory. Only in registrar.
+pub fn inventory() -> Call<registrar_api::Inventory> {
+    Call::new(Method::GET, "/x/inventory", None)
+}
+
+/// Reads the API keys with the hashes of their secrets. Only in registrar.
+pub fn export_keys() -> Call<Vec<registrar_api::HashedKey>> {
+    Call::new(Method::POST, "/x/backup", Some(json!({})))
+}
+
+/// Repeats a write of another registry. Only in registrar.
+pub fn restore(body: Value) -> Call<IgnoredAny> {
+    Call::new(Method::POST, "/x/restore", Some(body))
+}
+
 /// Reads how the server is deployed.
 pub fn deployment() -> Call<SchemaRegistryDeployment<'static>> {
     Call::new(Method::GET, "/v1/metadata/deployment", None)

@@ -77,7 +77,9 @@ fn may_repeat(request: &Request<Bytes>, attempt: &Attempt) -> bool {
     // A second delete of `latest` would take another version, and a second `POST /x/keys` would make another key.
     let is_idempotent = match *request.method() {
         Method::GET | Method::PUT => true,
-        Method::POST => ["/subjects/", "/compatibility/"].iter().any(|start| request.uri().path().starts_with(start)),
+        Method::POST => ["/subjects/", "/compatibility/", "/x/backup", "/x/restore"]
+            .iter()
+            .any(|start| request.uri().path().starts_with(start)),
         _ => false,
     };
     match attempt.as_ref().map(Response::status).map_err(|failure| &failure.cause) {

@@ -6,6 +6,7 @@
 mod access;
 mod alias;
 mod associations;
+mod backup;
 mod checking;
 mod content_rules;
 mod deleting;
@@ -32,6 +33,7 @@ pub use associations::{
     Associated, AssociatedSchema, AssociationFilter, AssociationGet, AssociationInfo, AssociationOp,
     AssociationRequest, ListedLifecycle, ResourceAssociation, SubjectAssociations, check_batch_size,
 };
+pub use backup::{History, InventoryPage, Original};
 pub use content_rules::ContentRuleError;
 pub use drafts::{DraftError, MAX_DRAFTS};
 pub use error::{Denied, InvalidMode, InvalidSchema, Limit, Posted, RegistryError};

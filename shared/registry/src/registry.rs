@@ -29,6 +29,8 @@ pub struct Registry {
     pub(crate) answer_check: Option<Arc<dyn AnswerCheck>>,
     /// `None` if everything is permitted.
     pub(crate) permissions: Option<Arc<Permissions>>,
+    /// `None` unless the request restores a write.
+    pub(crate) original: Option<Arc<crate::Original>>,
     /// `None` if a setting is written whatever its state.
     pub(crate) precondition: Option<Arc<Precondition>>,
 }
@@ -50,6 +52,7 @@ impl Registry {
             scheduler: None,
             answer_check: None,
             permissions: None,
+            original: None,
             precondition: None,
         }
     }

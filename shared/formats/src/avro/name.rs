@@ -76,7 +76,7 @@ pub(super) fn qualify(name: &str, space: Option<&str>) -> String {
 
 /// Checks a name without dots: of a type, a field or a symbol.
 ///
-/// New schemas have ASCII names; stored schemas may have letters and digits of any script (avro-canonical.md,
+/// New schemas have ASCII names; stored schemas may have hyphens, and letters and digits of any script (avro-canonical.md,
 /// validity). What the standard library calls alphanumeric is a little more than what Java calls letter or digit
 /// (combining marks, letter-like and fractional numbers), which only matters for stored schemas.
 pub(super) fn check(name: &str, strictness: Strictness) -> Result<(), String> {
@@ -86,7 +86,7 @@ pub(super) fn check(name: &str, strictness: Strictness) -> Result<(), String> {
     };
     let inner = |c: char| match strictness {
         Strictness::New => c.is_ascii_alphanumeric() || c == '_',
-        Strictness::Existing => (c.is_alphanumeric() && c <= '\u{FFFF}') || c == '_',
+        Strictness::Existing => (c.is_alphanumeric() && c <= '\u{FFFF}') || c == '_' || c == '-',
     };
     let Some(first) = name.chars().next() else {
         return Err("Empty name".to_owned());
@@ -98,6 +98,11 @@ pub(super) fn check(name: &str, strictness: Strictness) -> Result<(), String> {
         return Err(format!("Illegal character in: {name}"));
     }
     Ok(())
+}
+
+/// Checks the name of a field. Karapace takes any name, so a schema that was imported from it may have any.
+pub(super) fn check_field(name: &str, strictness: Strictness) -> Result<(), String> {
+    if strictness == Strictness::Existing && !name.is_empty() { Ok(()) } else { check(name, strictness) }
 }
 
 /// Checks the namespace of a definition, for new schemas only.

@@ -190,7 +190,7 @@ impl<'j> Reading<'_, 'j> {
 
     fn field(&self, source: Value<'j>, schema: NodeId) -> Result<Field, SchemaError> {
         let name = self.required_text(source, "name", "No field name")?;
-        name::check(name, self.strictness).map_err(|what| self.error(source, &what))?;
+        name::check_field(name, self.strictness).map_err(|what| self.error(source, &what))?;
         let order = match source.get("order") {
             None => Order::Ascending,
             Some(order) => order

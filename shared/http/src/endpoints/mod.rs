@@ -7,6 +7,7 @@
 pub(crate) mod access;
 pub(crate) mod associations;
 pub(crate) mod audit;
+pub(crate) mod backup;
 pub(crate) mod common;
 pub(crate) mod compatibility;
 pub(crate) mod config;

@@ -20,6 +20,7 @@
 use super::access::{keys, policy};
 use super::associations::routes as associations;
 use super::audit::routes as audit;
+use super::backup;
 use super::compatibility::routes as compatibility;
 use super::config::routes as config;
 use super::content_rules::routes as content_rules;
@@ -135,6 +136,9 @@ pub static ROUTES: &[&Route] = &[
     &messages::ENCODE,
     &policy::EXPLAIN,
     &messages::INFER,
+    &backup::inventory::GET,
+    &backup::keys::EXPORT,
+    &backup::restore::RESTORE,
     &keys::LIST,
     &keys::CREATE,
     &keys::REVOKE,

@@ -21,6 +21,18 @@ impl Registry {
         self.retry("create a key", || self.commit_change(set_key(key), key_effect(key, "keyCreated"))).await
     }
 
+    /// Stores a key of another registry. Returns false, and changes nothing, if another key has its id.
+    pub async fn restore_key(&self, key: &KeyItem) -> Result<bool, RegistryError> {
+        self.retry("restore a key", || async {
+            if let Some(known) = self.store.access_key(key.id).await? {
+                return Ok(KeyItem { revision: key.revision, ..known } == *key);
+            }
+            self.commit_change(set_key(key), key_effect(key, "keyRestored")).await?;
+            Ok(true)
+        })
+        .await
+    }
+
     /// Gives a key another secret.
     pub async fn rotate_key(&self, id: KeyId, rotation: Rotation) -> Result<KeyItem, RegistryError> {
         self.retry("rotate a key", || async {
@@ -51,10 +63,11 @@ impl Registry {
             if replaces.is_some_and(|number| number != old.epoch.number) {
                 return Err(RegistryError::PolicyChanged(old.epoch.number).into());
             }
-            let number = old.epoch.number + 1;
+            let number = self.original_number().unwrap_or(0).max(old.epoch.number + 1);
             let effect = Effect::new(&Subject::parse(""), "policyChanged").detailed(format!("epoch {number}"));
             let effect = Effect { before: Some(old.fingerprint()), after: Some(policy.fingerprint()), ..effect };
-            let plan = set_policy(&PolicyItem { epoch: Epoch { number, ..policy.epoch }, ..policy.clone() });
+            let plan =
+                PolicyItem { epoch: Epoch { number, ..policy.epoch }, ..policy.clone() }.replacing(old.epoch.number);
             self.commit_change(plan, vec![effect]).await?;
             Ok(number)
         })

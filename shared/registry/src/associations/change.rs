@@ -111,8 +111,9 @@ impl Registry {
             return Err(Stop::Overtaken);
         }
         let runtime = self.store.runtime();
-        let guids = std::array::from_fn(|_| Guid(runtime.random_uuid()));
-        let stamp = Stamp { now: runtime.now_millis(), guids };
+        let (guid, updated) = self.original_history().map_or((None, None), |history| (history.guid, history.updated));
+        let guids = std::array::from_fn(|_| guid.unwrap_or_else(|| Guid(runtime.random_uuid())));
+        let stamp = Stamp { now: self.written(), updated, guids };
         let projection = match self.project(wanted, &read, &stamp, done, dry_run).await {
             Err(Stop::Failed(refusal)) => return self.refuse_association(wanted, &read, refusal).await,
             projected => projected?,

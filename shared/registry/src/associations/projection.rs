@@ -40,6 +40,8 @@ impl ResourceState {
 /// The time and the guids of new associations.
 pub(super) struct Stamp {
     pub(super) now: u64,
+    /// The last change of a restored association.
+    pub(super) updated: Option<u64>,
     /// One for each type.
     pub(super) guids: [Guid; 2],
 }
@@ -316,7 +318,7 @@ impl<'a> Projection<'a> {
             association_type: info.association_type,
             lifecycle,
             created: self.stamp.now,
-            updated: self.stamp.now,
+            updated: self.stamp.updated.unwrap_or(self.stamp.now),
         };
         self.written.push(info.association_type);
         self.after.insert(info.association_type, association);

@@ -94,7 +94,7 @@ impl Registry {
             LookupAfter::Means(heir) if !heir.is_live(head) => LookupAfter::Deleted,
             after => after,
         };
-        let written = self.store.runtime().now_millis();
+        let written = self.written();
         let delete = SoftDeleteVersion { seen: state.seen(), row: &row, latest, lookup, written };
         self.commit_change(soft_delete_version(&delete), vec![deletion(&state.subject, Some(&row), "versionDeleted")])
             .await

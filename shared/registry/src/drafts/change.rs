@@ -28,8 +28,11 @@ impl Registry {
         self.check_drafts_mode(&state).await?;
         let content = self.drafted(&state, request).await?;
         self.check_offered(content.schema_type)?;
-        let (hash, author) = (content_hash(&content), self.principal());
-        if let Some(same) = list.entries.iter().find(|entry| entry.hash == hash && entry.author.as_deref() == author) {
+        let (hash, author) = (content_hash(&content), self.author());
+        // Two authors may have drafted one content, and a restore without authors keeps both.
+        let restored = self.original_number().map(DraftNumber).filter(|number| *number >= list.next_number());
+        let same = list.entries.iter().find(|entry| entry.hash == hash && entry.author.as_deref() == author);
+        if let Some(same) = same.filter(|_| restored.is_none()) {
             return Ok(same.clone());
         }
         if list.entries.len() >= MAX_DRAFTS {
@@ -41,11 +44,11 @@ impl Registry {
             Err(error) => return Err(error.into()),
         };
         let entry = DraftEntry {
-            number: list.next_number(),
+            number: restored.unwrap_or_else(|| list.next_number()),
             schema_type: content.schema_type,
             hash,
             author: author.map(str::to_owned),
-            created: self.store.runtime().now_millis(),
+            created: self.written(),
         };
         let effect = Effect { after: Some(hash), ..Effect::new(subject, "draftCreated") };
         let effect = effect.detailed(format!("draft {}", entry.number));

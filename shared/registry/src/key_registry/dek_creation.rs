@@ -60,7 +60,7 @@ impl Registry {
         {
             return Ok(self.shown_dek(name, seen.clone(), material));
         }
-        let written = self.store.runtime().now_millis();
+        let written = self.written();
         let dek = Dek { version: request.version, encrypted_material, deleted: request.deleted, written };
         let mut changed = state.item.clone();
         match place {

@@ -143,7 +143,7 @@ impl Registry {
         outcome: &'static str,
         needs_no_live_dek: bool,
     ) -> Result<ShownKek, Stop> {
-        let written = self.store.runtime().now_millis();
+        let written = self.written();
         let (before, after) = (seen.map(KekItem::hash_of), Some(KekItem::hash_of(&kek)));
         let effect = Effect { before, after, ..effect(&kek, outcome) };
         self.commit_change(set_kek(seen, &kek, written, needs_no_live_dek), vec![effect]).await?;

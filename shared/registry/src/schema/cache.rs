@@ -95,6 +95,11 @@ impl Form {
         Self { is_normalized: true, plain: self.tree.get().cloned(), ..Self::new(&self.source, self.strictness) }
     }
 
+    /// Another text with the same references.
+    pub(super) fn with_text(&self, text: String) -> Self {
+        Self::new(&Arc::clone(&self.source).with_text(text), Strictness::Existing)
+    }
+
     /// The same source by the rules for new schemas; `None` for a normalized form.
     pub(super) fn as_new(&self) -> Option<Self> {
         let tree = self.tree.get().and_then(Schema::as_new).map(OnceLock::from).unwrap_or_default();

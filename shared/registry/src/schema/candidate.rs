@@ -6,7 +6,8 @@ use super::cache::{Canonical, Form};
 use crate::{Registered, RegistryError};
 use registrar_formats::{Schema, SchemaError, content_hash, equality_hash, guid};
 use registrar_model::{
-    Config, DatedState, Metadata, MetadataDiscriminator, Reference, RuleSet, SchemaContent, SchemaId, Version,
+    Config, DatedState, Metadata, MetadataDiscriminator, Reference, RuleSet, SchemaContent, SchemaId, SchemaType,
+    Version,
 };
 use registrar_store::{ContentKeys, StoreError};
 
@@ -37,6 +38,19 @@ impl Candidate {
     pub(super) fn as_new(&self) -> Option<Self> {
         let form = self.form.as_new().filter(|_| self.is_strict)?;
         Some(Self { form, is_strict: true, content: self.content.clone(), keys: self.keys.clone() })
+    }
+
+    /// The same schema as another registry has stored it. A few normalized texts are not their own canonical form.
+    pub(super) fn with_stored_text(self, text: &str) -> Result<Self, RegistryError> {
+        if self.content.text == text {
+            return Ok(self);
+        }
+        let content = SchemaContent { text: text.to_owned(), ..self.content.clone() };
+        let keys = match content.schema_type {
+            SchemaType::Protobuf => keys_of(text, &content),
+            SchemaType::Avro | SchemaType::Json => content_keys(self.schema()?, &content),
+        };
+        Ok(Self { content, keys, ..self })
     }
 
     /// The parsed schema.
@@ -100,9 +114,13 @@ fn parsed_before(error: &SchemaError) -> RegistryError {
 }
 
 fn content_keys(schema: &Schema, content: &SchemaContent) -> ContentKeys {
-    let text = schema.equality_text();
+    keys_of(&schema.equality_text(), content)
+}
+
+/// `text` is the form in which lookups compare the schema.
+pub(super) fn keys_of(text: &str, content: &SchemaContent) -> ContentKeys {
     let equality = |references: &[Reference]| {
-        equality_hash(content.schema_type, &text, references, content.metadata.as_ref(), content.rule_set.as_ref())
+        equality_hash(content.schema_type, text, references, content.metadata.as_ref(), content.rule_set.as_ref())
     };
     ContentKeys {
         hash: content_hash(content),

@@ -84,6 +84,19 @@ impl Registry {
                 return Ok(Some(found(false)));
             }
         }
+        if read.lookup.is_none() && read.state.head.total > 0 && !read.state.mode().takes_ids() {
+            for equality in read.candidate.respelled() {
+                let lookup = self.store.lookup(&read.state.subject, equality).await?;
+                let fits = |lookup: &Lookup| {
+                    wanted.admits_any(lookup, &read.state.head)
+                        && wanted.admits_id(lookup.id)
+                        && keys.discriminator.finds(&lookup.discriminator, lookup.version)
+                };
+                if let Some(Lookup { version, id, state, .. }) = lookup.filter(fits) {
+                    return Ok(Some(FoundVersion { version, id, state, exact: false, row: None }));
+                }
+            }
+        }
         if read.candidate.content.references.is_empty() {
             return if read.state.head.has_references { self.find_inlined(read, wanted).await } else { Ok(None) };
         }

@@ -18,6 +18,8 @@ pub(crate) struct IncomingSchema {
     id: Option<SchemaId>,
     pub(crate) schema_type: SchemaType,
     source: Arc<Source>,
+    /// Whether the text is stored as it is given, and not in its canonical form.
+    keeps_text: bool,
     /// Without its texts, which are in the source.
     pub(crate) resolved: Resolved,
 }
@@ -49,7 +51,9 @@ impl Registry {
             content.references.clone_from(&resolved.references);
         }
         let source = Source::new(content, std::mem::take(&mut resolved.texts), Arc::clone(&self.schemas));
-        let incoming = IncomingSchema { subject: subject.clone(), version, id, schema_type, source, resolved };
+        let keeps_text = self.original.is_some() && id.is_some();
+        let incoming =
+            IncomingSchema { subject: subject.clone(), version, id, schema_type, source, keeps_text, resolved };
         self.check_extent(&incoming)?;
         self.check_edition(&incoming)?;
         self.admit(incoming.bytes()).await;
@@ -114,7 +118,9 @@ impl IncomingSchema {
     /// Parses and hashes.
     pub(crate) fn parse(&self, strictness: Strictness) -> Result<Candidate, RegistryError> {
         let form = Form::new(&self.source, strictness);
-        self.candidate(form, self.resolved.references.clone(), |error| self.unparsable(error.to_string()))
+        let candidate =
+            self.candidate(form, self.resolved.references.clone(), |error| self.unparsable(error.to_string()))?;
+        if self.keeps_text { candidate.with_stored_text(&self.source.content.text) } else { Ok(candidate) }
     }
 
     /// Parses by the rules for new schemas, unless the lenient reading of this text has shown their result. Validation has

@@ -7,6 +7,7 @@ mod content_read;
 mod find;
 mod incoming_schema;
 mod references;
+mod respelled;
 mod stored;
 mod validation;
 mod without_features;

@@ -78,7 +78,7 @@ impl Registry {
         if row.state.is_disabled() {
             self.check_approval_of_return(subject)?;
         }
-        let state = row.state.changed_to(wanted, self.store.runtime().now_millis());
+        let state = row.state.changed_to(wanted, self.written());
         self.commit_state(&read, &row, state).await?;
         Metric::StateChanges.count(&[Label::Name(wanted.name())]);
         Ok(StatedVersion { state, ..before })

@@ -64,6 +64,18 @@ pub fn set_policy(policy: &PolicyItem) -> Plan {
     plan
 }
 
+impl PolicyItem {
+    /// The transaction that replaces the policy of the epoch `old`. A restored policy may skip numbers.
+    pub fn replacing(&self, old: u64) -> Plan {
+        let mut plan = set_policy(self);
+        let guards = plan.actions.iter_mut().flat_map(|action| &mut action.guards);
+        for guard in guards.filter(|guard| guard.name == GuardName::PolicyEpoch) {
+            guard.test = Test::Counts(REVISION, old);
+        }
+        plan
+    }
+}
+
 impl Store {
     /// The policy.
     pub async fn policy(&self) -> Result<PolicyItem, StoreError> {

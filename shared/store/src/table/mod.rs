@@ -42,7 +42,7 @@ pub trait Table: Send + Sync + fmt::Debug {
     fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>>;
 
     /// Reads up to `limit` items of the whole table after an address, strongly consistent, in an order of its own. Only an
-    /// upgrade and a verification do this, so a table that wraps another for requests need not pass it on.
+    /// upgrade, a verification and the inventory of an export do this.
     fn scan<'a>(&'a self, _after: Option<&'a Address>, _limit: usize) -> Call<'a, Scanned> {
         Box::pin(async { Err(StoreError::Refused("this table cannot be scanned".to_owned()).into()) })
     }

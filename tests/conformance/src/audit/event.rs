@@ -66,7 +66,7 @@ impl Event {
             | ("contextDescribed" | "contextDeleted", Change::Context)
             | ("kekCreated" | "kekChanged" | "kekDeleted" | "kekDeletedPermanently" | "kekUndeleted", Change::Kek)
             | ("dekCreated" | "dekRewrapped" | "dekDeleted" | "dekDeletedPermanently" | "dekUndeleted", Change::Deks)
-            | ("keyCreated" | "keyRotated" | "keyRevoked", Change::Keys)
+            | ("keyCreated" | "keyRotated" | "keyRevoked" | "keyRestored", Change::Keys)
             | ("policyChanged", Change::Policy) => true,
             _ => false,
         };
@@ -94,7 +94,7 @@ impl Event {
             | ("subjectDeletedPermanently", Change::AllDeleted | Change::Config | Change::Mode | Change::Associations(_))
             | ("clearedForImport", Change::AllDeleted | Change::Mode)
             // The first key begins an empty policy.
-            | ("keyCreated", Change::Policy) => own == *at,
+            | ("keyCreated" | "keyRestored", Change::Policy) => own == *at,
             _ => false,
         }
     }
@@ -102,7 +102,8 @@ impl Event {
     /// Whether the event may tell of a write of the value that was there.
     fn may_repeat_a_value(&self) -> bool {
         let outcomes = ["configChanged", "configDeleted", "modeChanged", "modeDeleted", "contextDescribed"];
-        outcomes.contains(&&*self.outcome) && self.before == self.after
+        // The export of the keys is a read that is audited.
+        (outcomes.contains(&&*self.outcome) && self.before == self.after) || self.outcome == "keysExported"
     }
 }
 

@@ -82,15 +82,19 @@ async fn create(call: Call) -> Answer {
         secret,
         previous: None,
     };
-    if item.stored_size() > MAX_KEY_BYTES {
+    check_key(&item)?;
+    call.registry().begin_policy(random()?).await?;
+    call.registry().create_key(&item).await?;
+    json(&show_key(&item, Some(key.reveal()), None))
+}
+
+pub(crate) fn check_key(item: &KeyItem) -> Result<(), Failure> {
+    if (KeyItem { previous: None, ..item.clone() }).stored_size() > MAX_KEY_BYTES {
         return Err(Failure::BadRequest(format!(
             "A key may have {MAX_KEY_BYTES} bytes; give further roles by PUT /x/policy"
         )));
     }
-    principal_of(&item).map_err(|why| Failure::BadRequest(format!("Invalid key: {why}")))?;
-    call.registry().begin_policy(random()?).await?;
-    call.registry().create_key(&item).await?;
-    json(&show_key(&item, Some(key.reveal()), None))
+    principal_of(item).map(drop).map_err(|why| Failure::BadRequest(format!("Invalid key: {why}")))
 }
 
 pub(crate) static ROTATE: Route = Route::post(

@@ -122,6 +122,8 @@ fn writes_are_marked() {
         "POST /subjects/{subject}/versions/{version}/disable",
         "POST /subjects/{subject}/versions/{version}/enable",
         "POST /subjects/{subject}/versions/{version}/undelete",
+        "POST /x/backup",
+        "POST /x/restore",
         "POST /x/keys",
         "DELETE /x/keys/{keyId}",
         "POST /x/keys/{keyId}/rotate",

@@ -1,0 +1,78 @@
+//! What an export reads beyond the ordinary calls.
+
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// A part of what the table has. The parts of one subject may be on different pages.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Inventory {
+    /// The number of live and soft-deleted versions of each subject that has some.
+    pub versions: BTreeMap<String, u64>,
+    /// The subjects and contexts that have their own configuration or mode.
+    pub settings: Vec<String>,
+    /// The subjects that have drafts.
+    pub drafts: Vec<String>,
+    /// The times and authors of versions, with `history`.
+    pub history: Vec<VersionHistory>,
+    /// The number of API keys.
+    pub keys: u64,
+    /// The number of audit events.
+    pub events: u64,
+    /// The number of subjects and contexts that the caller may not read.
+    pub hidden_subjects: u64,
+    /// The number of DEKs that the caller may not read.
+    pub hidden_deks: u64,
+}
+
+/// When and by whom a version was written. Times are milliseconds since 1970.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct VersionHistory {
+    /// The subject.
+    pub subject: String,
+    /// The version.
+    pub version: u32,
+    /// When it was written.
+    pub ts: u64,
+    /// The principal that registered it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub created_by: Option<String>,
+    /// When it stopped being enabled.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since: Option<u64>,
+}
+
+/// An API key with the hash of its secret.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct HashedKey {
+    /// The public part.
+    pub id: String,
+    /// The name of the principal, without `key:`.
+    pub principal: String,
+    /// Its grants.
+    pub roles: Vec<String>,
+    /// Its groups, without `key:`.
+    pub groups: Vec<String>,
+    /// Its tags in custom policies.
+    pub attributes: BTreeMap<String, String>,
+    /// What the key is for.
+    pub description: String,
+    /// When it was created.
+    pub created: u64,
+    /// When it ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expires: Option<u64>,
+    /// The salt of 16 bytes and the SHA-256 of salt and secret, in base64.
+    pub hash: String,
+    /// The same for the secret before the last rotation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub previous_hash: Option<String>,
+    /// When that secret ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub previous_expires: Option<u64>,
+}

@@ -1,0 +1,72 @@
+//! The list of everything in the table.
+
+use super::GROUP;
+use crate::gate::sealing;
+use crate::protocol::cursor;
+use crate::protocol::parameters::{CURSOR, Parameter, flag};
+use crate::protocol::shape::Shape::Named;
+use crate::service::call::{Answer, Answered, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_registry::InventoryPage;
+use registrar_store::InventoryItem;
+use registrar_store::table::Address;
+
+static HISTORY: Parameter = flag("history", "Whether the times and authors of versions are included.");
+
+pub(crate) static GET: Route = Route::get(
+    "/x/inventory",
+    &get,
+    About {
+        id: "getInventory",
+        rule: Rule::Registry(Action::ReadServer),
+        group: GROUP,
+        summary: "List all subjects, also those that have only settings or drafts",
+        activity: "reading the inventory",
+        success: Success::json("One page. It may be empty although more follow.", Named(api::Inventory::NAME)),
+    },
+)
+.details("It scans the table. What the caller may not read is counted, and not named.")
+.query(&[&HISTORY, &CURSOR])
+.unkept();
+
+async fn get(call: Call) -> Answer {
+    let after = cursor::read(&call.query, sealing(call.caller.as_ref()), address)?;
+    let InventoryPage { items, hidden_scopes, hidden_deks, next } =
+        call.registry().inventory(after.as_ref(), call.query.flag(&HISTORY)).await?;
+    let mut page = api::Inventory { hidden_subjects: hidden_scopes, hidden_deks, ..api::Inventory::default() };
+    for item in items {
+        add(&mut page, item);
+    }
+    page.settings.sort();
+    page.drafts.sort();
+    page.history.sort_by(|left, right| (&left.subject, left.version).cmp(&(&right.subject, right.version)));
+    Ok(Answered { next: next.map(|Address { pk, sk }| serde_json::json!([pk, sk]).to_string()), ..json(&page)? })
+}
+
+fn address(position: &str) -> Option<Address> {
+    let (pk, sk): (String, String) = serde_json::from_str(position).ok()?;
+    (!pk.is_empty() && !sk.is_empty()).then_some(Address { pk, sk })
+}
+
+fn add(page: &mut api::Inventory, item: InventoryItem) {
+    match item {
+        InventoryItem::Scope { subject, versions, has_settings } => {
+            page.versions.extend((versions > 0).then(|| (subject.to_string(), versions)));
+            page.settings.extend(has_settings.then(|| subject.to_string()));
+        }
+        InventoryItem::Drafts(subject) => page.drafts.push(subject.to_string()),
+        InventoryItem::Version(subject, row) => page.history.push(api::VersionHistory {
+            subject: subject.to_string(),
+            version: row.version.get(),
+            ts: row.written,
+            since: row.state.since(),
+            created_by: row.created_by.map(Into::into),
+        }),
+        InventoryItem::Key => page.keys += 1,
+        InventoryItem::Event => page.events += 1,
+        InventoryItem::Dek(_) => {}
+    }
+}

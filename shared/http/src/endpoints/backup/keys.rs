@@ -1,0 +1,98 @@
+//! API keys with the hashes of their secrets, out of one registry and into another.
+
+use super::GROUP;
+use crate::endpoints::access::keys::check_key;
+use crate::protocol::failure::Failure;
+use crate::protocol::random::random;
+use crate::protocol::shape::Shape::{List, Named};
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use registrar_access::{Action, AuthMethod, Resource};
+use registrar_api as api;
+use registrar_store::{KeyId, KeyItem, SecretHash};
+
+pub(crate) static EXPORT: Route = Route::post(
+    "/x/backup",
+    &export,
+    About {
+        id: "exportKeys",
+        rule: Rule::Registry(Action::ManageKeys),
+        group: GROUP,
+        summary: "Read the API keys with the hashes of their secrets",
+        activity: "exporting the keys",
+        success: Success::json("The keys, by id.", List(&Named(api::HashedKey::NAME))),
+    },
+)
+.details("It writes an audit event, and is refused under `anonymous` and `report-only`.")
+.writes()
+.secret();
+
+async fn export(call: Call) -> Answer {
+    demand_administrator(&call)?;
+    json(&call.registry().export_keys().await?.into_iter().map(show).collect::<Vec<_>>())
+}
+
+/// Where everybody may write, neither a history nor a key proves anything.
+pub(super) fn demand_administrator(call: &Call) -> Result<(), Failure> {
+    let caller = call.caller.as_ref().filter(|caller| caller.rights.principal.method() != AuthMethod::Anonymous);
+    if caller.is_none() || call.options().gate.only_reports() {
+        return Err(Failure::Open);
+    }
+    Ok(call.registry().insist(Action::ManageKeys, Resource::Registry)?)
+}
+
+pub(super) async fn restore(call: &Call) -> Result<(), Failure> {
+    let invalid = |why: &str| Failure::BadRequest(format!("Invalid key: {why}"));
+    let key = read(call.read_own("restore.request")?).ok_or_else(|| invalid("its id or a hash has another form"))?;
+    check_key(&key)?;
+    call.registry().begin_policy(random()?).await?;
+    if call.registry().restore_key(&key).await? { Ok(()) } else { Err(invalid("another key has its id")) }
+}
+
+fn show(key: KeyItem) -> api::HashedKey {
+    let KeyItem { id, principal, roles, groups, attributes, description, created, expires, secret, previous, .. } = key;
+    let encode = |secret: SecretHash| STANDARD.encode([&secret.salt[..], &secret.hash].concat());
+    api::HashedKey {
+        id: id.to_string(),
+        principal,
+        roles,
+        groups,
+        attributes,
+        description,
+        created,
+        expires,
+        hash: encode(secret),
+        previous_hash: previous.map(|(secret, _)| encode(secret)),
+        previous_expires: previous.map(|(_, until)| until),
+    }
+}
+
+fn read(key: api::HashedKey) -> Option<KeyItem> {
+    let decode = |text: &str| {
+        let bytes = STANDARD.decode(text).ok()?;
+        let (salt, hash) = bytes.split_first_chunk()?;
+        Some(SecretHash { salt: *salt, hash: hash.try_into().ok()? })
+    };
+    let previous = match &key.previous_hash {
+        Some(hash) => Some((decode(hash)?, key.previous_expires?)),
+        None => None,
+    };
+    let (id, secret) = (KeyId::parse(&key.id)?, decode(&key.hash)?);
+    let api::HashedKey { principal, roles, groups, attributes, description, created, expires, .. } = key;
+    Some(KeyItem {
+        id,
+        revision: 1,
+        principal,
+        roles,
+        groups,
+        attributes,
+        description,
+        created,
+        expires,
+        secret,
+        previous,
+    })
+}

@@ -1,0 +1,7 @@
+//! The calls that `registrar export` and `registrar import` need beyond the ordinary ones (`docs/guides/export.md`).
+
+pub(crate) mod inventory;
+pub(crate) mod keys;
+pub(crate) mod restore;
+
+const GROUP: &str = "Backup";

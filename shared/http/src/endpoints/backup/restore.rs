@@ -1,0 +1,187 @@
+//! An ordinary write that keeps what its original had: text, number, time and author.
+//!
+//! It runs the route of that write, so rights, checks, commit and audit are those of the route.
+
+use super::GROUP;
+use super::keys::{self, demand_administrator};
+use crate::endpoints::access::policy;
+use crate::endpoints::associations::routes as associations;
+use crate::endpoints::drafts::routes as drafts;
+use crate::endpoints::key_registry::{deks, keks};
+use crate::endpoints::states::routes as states;
+use crate::endpoints::subjects::versions;
+use crate::protocol::failure::Failure;
+use crate::protocol::shape::Shape::{Any, Choice, Integer, Object, Text, Time};
+use crate::protocol::shape::{Type, always, sometimes};
+use crate::service::call::{Answer, Answered, Call};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::{Action, Resource};
+use registrar_api::ErrorCode::{
+    ContentRuleBroken, Denied, Disabled, InvalidKekOrDek, InvalidRuleSet, InvalidSchema, InvalidSubject,
+    InvalidVersion, KekOrDekNotFound, NotFound, SchemaTooLarge, SubjectNotFound, TooManyDrafts, VersionNotFound,
+};
+use registrar_formats::json_text::KeyOrder;
+use registrar_model::{Guid, Subject};
+use registrar_registry::{History, Original};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+
+/// The end of the year 9999, after which no date can be printed.
+const MAX_TIME: u64 = 253_402_300_799_999;
+/// An author is stored in the row of each version.
+const MAX_AUTHOR_BYTES: usize = 1_024;
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+enum Part {
+    Version,
+    State,
+    Deletion,
+    Draft,
+    Association,
+    Kek,
+    Dek,
+    Key,
+    Policy,
+}
+
+fn parts() -> Vec<&'static str> {
+    vec!["version", "state", "deletion", "draft", "association", "kek", "dek", "key", "policy"]
+}
+
+static HISTORY: Type = Type {
+    name: "RestoredHistory",
+    meaning: "When and by whom the original was written.",
+    members: &[
+        always("ts", Time, "The time."),
+        sometimes("createdBy", Text, "The author of a version or draft."),
+        sometimes("guid", Text, "The guid of an association."),
+        sometimes("updateTs", Time, "The last change of an association."),
+    ],
+};
+
+static REQUEST: Type = Type {
+    name: "RestoreRequest",
+    meaning: "One write of a restore. Other members are refused.",
+    members: &[
+        always("part", Choice(parts), "What is written. A `deletion` is the soft delete of a version."),
+        sometimes("subject", Text, "The subject of a version, state, deletion, draft or DEK."),
+        sometimes("kek", Text, "The KEK of a DEK."),
+        sometimes(
+            "number",
+            Integer(0),
+            "The version of a state or deletion, the number of a draft, or the epoch of the policy.",
+        ),
+        sometimes(
+            "history",
+            Object(&HISTORY),
+            "Without it, the write has the present time and the caller as its author.",
+        ),
+        sometimes("value", Any, "The body of the ordinary call; for a key, an item of `POST /x/backup`."),
+    ],
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Request {
+    part: Part,
+    #[serde(default)]
+    subject: String,
+    #[serde(default)]
+    kek: String,
+    number: Option<i32>,
+    history: Option<SentHistory>,
+    /// The route reads it, from its own text.
+    #[serde(rename = "value")]
+    _value: Option<IgnoredAny>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+struct SentHistory {
+    ts: u64,
+    created_by: Option<String>,
+    guid: Option<String>,
+    update_ts: Option<u64>,
+}
+
+pub(crate) static RESTORE: Route = Route::post(
+    "/x/restore",
+    &restore,
+    About {
+        id: "restore",
+        rule: Rule::EachFound(Action::ImportSchema),
+        group: GROUP,
+        summary: "Repeat a write of another registry",
+        activity: "restoring",
+        success: Success::nothing("It is written."),
+    },
+)
+.details(
+    "It needs the rights of the ordinary call, and has its errors. A version with an id keeps its text to the byte. A history, \
+     a key and the policy need an authenticated administrator, and are refused under `anonymous` and `report-only`.",
+)
+.writes()
+.body(&REQUEST, r#"{"part":"draft","subject":"orders-value","number":7,"value":{"schema":"\"long\""}}"#)
+.errors(&[
+    NotFound,
+    SubjectNotFound,
+    VersionNotFound,
+    KekOrDekNotFound,
+    ContentRuleBroken,
+    Denied,
+    Disabled,
+    InvalidKekOrDek,
+    InvalidRuleSet,
+    InvalidSchema,
+    InvalidSubject,
+    InvalidVersion,
+    SchemaTooLarge,
+    TooManyDrafts,
+]);
+
+async fn restore(call: Call) -> Answer {
+    let Request { part, subject, kek, number, history, .. } = call.read_own("restore.request")?;
+    if history.is_some() || matches!(part, Part::Key | Part::Policy) {
+        demand_administrator(&call)?;
+    } else {
+        call.registry().demand(Action::ImportSchema, Resource::Context(Subject::parse(&subject).context()))?;
+    }
+    let value = call.read("restore.request", |body| {
+        Ok::<_, Failure>(body.get("value").map(|value| value.to_text(KeyOrder::Kept)).unwrap_or_default())
+    })?;
+    let history = history.map(SentHistory::checked).transpose()?;
+    let original = Original { history, number: number.and_then(|number| number.try_into().ok()) };
+    let params = vec![("subject", subject), ("name", kek), ("version", number.unwrap_or(0).to_string())];
+    let registry = call.registry().without_aliases().restoring(original);
+    let call = Call { registry, params, body: value.into(), ..call };
+    let route = match part {
+        Part::Version => &versions::REGISTER,
+        Part::State => &states::PUT,
+        Part::Deletion => &versions::DELETE,
+        Part::Draft => &drafts::CREATE,
+        Part::Association => &associations::CREATE,
+        Part::Kek => &keks::CREATE,
+        Part::Dek => &deks::CREATE,
+        Part::Policy => &policy::PUT,
+        Part::Key => return keys::restore(&call).await.map(|()| Answered::with("")),
+    };
+    // The answer about a DEK may have its key in clear.
+    route.run(call).await.map(|_| Answered::with(""))
+}
+
+impl SentHistory {
+    fn checked(self) -> Result<History, Failure> {
+        let invalid = |why: &str| Failure::BadRequest(format!("Invalid history: {why}"));
+        if self.ts.max(self.update_ts.unwrap_or(0)) > MAX_TIME {
+            return Err(invalid("a time lies after the year 9999"));
+        }
+        if self.created_by.as_ref().is_some_and(|author| author.is_empty() || author.len() > MAX_AUTHOR_BYTES) {
+            return Err(invalid(&format!("an author has 1 to {MAX_AUTHOR_BYTES} bytes")));
+        }
+        let guid =
+            self.guid.map(|text| Guid::parse(&text).ok_or_else(|| invalid("the guid is no UUID"))).transpose()?;
+        Ok(History { written: self.ts, author: self.created_by, guid, updated: self.update_ts })
+    }
+}

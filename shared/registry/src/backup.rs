@@ -1,0 +1,105 @@
+//! What a complete export reads and a restore writes, beyond the ordinary operations.
+
+use crate::{Registry, RegistryError};
+use registrar_access::{Action, Resource};
+use registrar_model::{Guid, Subject};
+use registrar_store::table::Address;
+use registrar_store::{Effect, InventoryItem, KeyItem, Plan, PlanName};
+use std::sync::Arc;
+
+/// What a restored write keeps of its original. The audit event still has the caller and the time of the restore.
+#[derive(Clone, Debug, Default)]
+pub struct Original {
+    /// `None` if the write gets the present time and the caller as its author.
+    pub history: Option<History>,
+    /// The number of a draft or the epoch of a policy. It counts unless the registry has passed it.
+    pub number: Option<u64>,
+}
+
+/// When and by whom something was written. Times are milliseconds since the epoch.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    /// The time.
+    pub written: u64,
+    /// The principal, if one is known.
+    pub author: Option<String>,
+    /// The guid of an association.
+    pub guid: Option<Guid>,
+    /// The last change of an association.
+    pub updated: Option<u64>,
+}
+
+/// A part of what the table has.
+#[derive(Debug, Default)]
+pub struct InventoryPage {
+    /// What the caller may see.
+    pub items: Vec<InventoryItem>,
+    /// The number of subjects and contexts that it may not see.
+    pub hidden_scopes: u64,
+    /// The number of DEKs that it may not see.
+    pub hidden_deks: u64,
+    /// Where the table goes on.
+    pub next: Option<Address>,
+}
+
+impl Registry {
+    /// The same registry for a write of a restore. It also stores the text of an imported version exactly as it is given.
+    #[must_use]
+    pub fn restoring(self, original: Original) -> Self {
+        Self { original: Some(Arc::new(original)), ..self }
+    }
+
+    pub(crate) fn original_history(&self) -> Option<&History> {
+        self.original.as_ref()?.history.as_ref()
+    }
+
+    pub(crate) fn original_number(&self) -> Option<u64> {
+        self.original.as_ref()?.number
+    }
+
+    /// The time that a write stores.
+    pub(crate) fn written(&self) -> u64 {
+        self.original_history().map_or_else(|| self.store.runtime().now_millis(), |history| history.written)
+    }
+
+    /// The author that a write stores.
+    pub(crate) fn author(&self) -> Option<&str> {
+        self.original_history().map_or_else(|| self.principal(), |history| history.author.as_deref())
+    }
+
+    /// Reads one page of the table. What the caller may not see is only counted.
+    pub async fn inventory(
+        &self,
+        after: Option<&Address>,
+        with_versions: bool,
+    ) -> Result<InventoryPage, RegistryError> {
+        let (items, next) = self.store.inventory(after, with_versions).await?;
+        let mut page = InventoryPage { next, ..InventoryPage::default() };
+        for item in items {
+            match &item {
+                InventoryItem::Scope { subject, .. } if !self.sees_scope(subject) => page.hidden_scopes += 1,
+                InventoryItem::Dek(subject) if !self.shows(Action::ReadDek, Resource::Subject(subject)) => {
+                    page.hidden_deks += 1;
+                }
+                InventoryItem::Drafts(subject) | InventoryItem::Version(subject, _) if !self.sees(subject) => {}
+                _ => page.items.push(item),
+            }
+        }
+        Ok(page)
+    }
+
+    fn sees_scope(&self, scope: &Subject) -> bool {
+        if scope.is_context() { self.shows(Action::ReadConfig, Resource::of_scope(scope)) } else { self.sees(scope) }
+    }
+
+    /// Reads all keys with the hashes of their secrets, and answers only after the audit event has committed.
+    pub async fn export_keys(&self) -> Result<Vec<KeyItem>, RegistryError> {
+        self.retry("export the keys", || async {
+            let keys: Vec<_> = self.store.access_keys().await?.into_iter().map(|(key, _)| key).collect();
+            let effect = Effect::new(&Subject::parse(""), "keysExported").detailed(format!("{} keys", keys.len()));
+            self.commit_change(Plan::new(PlanName::SetKey), vec![effect]).await?;
+            Ok(keys)
+        })
+        .await
+    }
+}

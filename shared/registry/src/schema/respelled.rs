@@ -1,0 +1,44 @@
+//! Texts that Confluent stores in another way than registrar. An imported version has Confluent's spelling, and its producer
+//! must still find it.
+
+use super::candidate::{Candidate, keys_of};
+use registrar_model::{SchemaType, Sha256Hash};
+
+const ALIASES: &str = r#""aliases":["#;
+
+impl Candidate {
+    /// The equality hashes that an import of this schema from Confluent may have, besides its own.
+    pub(super) fn respelled(&self) -> Vec<Sha256Hash> {
+        let text = match self.content.schema_type {
+            SchemaType::Avro => without_dots_of_aliases(&self.content.text),
+            SchemaType::Protobuf => without_escapes_of_names(&self.content.text),
+            SchemaType::Json => None,
+        };
+        let Some(text) = text.filter(|text| *text != self.content.text) else { return Vec::new() };
+        let mut forms = Vec::new();
+        forms.extend(self.form.with_text(text.clone()).tree().ok().map(registrar_formats::Schema::equality_text));
+        forms.extend((self.content.schema_type == SchemaType::Protobuf).then_some(text));
+        forms.iter().map(|form| keys_of(form, &self.content).equality).collect()
+    }
+}
+
+fn without_dots_of_aliases(text: &str) -> Option<String> {
+    if !text.contains("\".") {
+        return None;
+    }
+    let mut parts = text.split(ALIASES);
+    let mut respelled = parts.next()?.to_owned();
+    for part in parts {
+        let (aliases, rest) = part.split_once(']')?;
+        respelled.extend([ALIASES, &aliases.replace("\".", "\""), "]", rest]);
+    }
+    Some(respelled)
+}
+
+fn without_escapes_of_names(text: &str) -> Option<String> {
+    let respell = |line: &str| {
+        let has_names = ["reserved ", "import "].iter().any(|word| line.trim_start().starts_with(word));
+        if has_names { line.replace(r"\'", "'").replace(r"\\", r"\") } else { line.to_owned() }
+    };
+    text.contains('\\').then(|| text.split_inclusive('\n').map(respell).collect())
+}
