@@ -29,14 +29,6 @@ def write(texts):
         Path("f", name).write_text(text)
 
 
-def test_an_export_says_that_it_lacks_the_key_registry(source):
-    assert "KEKs" not in run("export", source, "--bundle", "1.jsonl").notes
-    source.must("POST", "/dek-registry/v1/keks", {"name": "k", "kmsType": "local-kms", "kmsKeyId": "id"})
-    source.must("POST", "/dek-registry/v1/keks/k/deks/s", {"encryptedKeyMaterial": "d3JhcHBlZA=="})
-    assert "lacks the KEKs and DEKs" in run("export", source, "--bundle", "2.jsonl").notes
-    assert Path("1.jsonl").read_bytes() == Path("2.jsonl").read_bytes()
-
-
 @pytest.mark.parametrize("name, words", [("import", ["--from-bundle", "1.jsonl", "--public-key", "key.pub"]), ("apply", ["1", "--keep-ids"])])
 def test_a_round_trip_is_equal_to_the_byte(rich, target, name, words):
     key_pair("key")

@@ -14,9 +14,12 @@ use std::path::PathBuf;
 #[command(group = ArgGroup::new("form").required(true).multiple(true))]
 #[command(after_help = online(&["registrar export --bundle backup.jsonl --url http://localhost:8081", "registrar export --folder schemas --replace"]))]
 pub(crate) struct Export {
-    /// Write one file of JSON Lines with checksums, for `registrar import --from-bundle`
+    /// Write one file of JSON Lines with checksums, for `registrar import --from-bundle`; `-` is stdout
     #[arg(long, value_name = "FILE", group = "form")]
     bundle: Option<PathBuf>,
+    /// Include the hashes of API keys, the policy, and times and authors; needs an administrator, and is audited
+    #[arg(long, requires = "bundle", conflicts_with = "folder")]
+    complete: bool,
     /// PEM file of the Ed25519 key that signs the bundle
     #[arg(long, value_name = "FILE", requires = "bundle")]
     signing_key: Option<PathBuf>,
@@ -26,7 +29,7 @@ pub(crate) struct Export {
     /// Replace the files of an earlier export in the folder
     #[arg(long, requires = "folder")]
     replace: bool,
-    /// Also read a subject or context that has settings and no version; no registry lists these
+    /// Also read a subject or context that has settings and no version; only a registrar lists these
     #[arg(long, value_name = "SCOPE")]
     also: Vec<String>,
     #[command(flatten)]
@@ -37,12 +40,17 @@ pub(crate) struct Export {
 
 impl Export {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let Self { bundle, signing_key, folder, replace, also, workers, server } = self;
-        let export = registrar_transfer::Export { bundle, signing_key, folder, replace, also };
+        let Self { bundle, complete, signing_key, folder, replace, also, workers, server } = self;
+        let export = registrar_transfer::Export { bundle, signing_key, folder, replace, also, complete };
         let exported = export.run(&workers.open(&server.destination()?).await?, note).await?;
-        let Exported { subjects, versions, settings, findings } = &exported;
-        let summary = format!("exported {subjects} subjects, {versions} versions, {settings} settings");
-        server.output.print(&json!(exported), &listed(findings, &summary))?;
+        let Exported { subjects, versions, settings, entries, findings, .. } = &exported;
+        let start = format!("exported {subjects} subjects, {versions} versions, {settings} settings");
+        let summary = entries.iter().fold(start, |text, (kind, count)| format!("{text}, {count} {kind}"));
+        if export.uses_stdout() {
+            listed(findings, &summary).lines().for_each(note);
+        } else {
+            server.output.print(&json!(exported), &listed(findings, &summary))?;
+        }
         if findings.is_empty() {
             return Ok(());
         }

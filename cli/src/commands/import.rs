@@ -6,7 +6,7 @@ use crate::flags::WorkerFlags;
 use crate::help::online;
 use crate::output::{Output, listed, note, table};
 use clap::{ArgGroup, Args};
-use registrar_model::{ContextName, NamePattern};
+use registrar_model::{ContextName, NamePattern, SubjectGlob};
 use registrar_server::Signals;
 use registrar_transfer::{Comparison, ImportOptions, Mapping, Origin, Outcome, PlanSummary, Source};
 use serde_json::json;
@@ -18,7 +18,7 @@ const PREFIX: &str = "SOURCE_";
 const DEFAULT_STATE: &str = "registrar-import.json";
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar import --from https://old.example.com --url http://localhost:8081 --dry-run", "registrar import --from-bundle backup.jsonl"]))]
+#[command(after_help = online(&["registrar import --from https://old.example.com --url http://localhost:8081 --dry-run", "registrar import --from-bundle backup.jsonl --complete", "registrar import --from-bundle backup.jsonl --only 'orders-*'"]))]
 pub(crate) struct Import {
     /// Run the preflight, and write nothing
     #[arg(long)]
@@ -55,10 +55,10 @@ struct SourceFlags {
     /// The registry of this profile
     #[arg(long, value_name = "NAME", group = "origin")]
     from_profile: Option<String>,
-    /// The records of a `_schemas` topic with their keys, one on a line
+    /// The records of a `_schemas` topic with their keys, as a Kafka tool prints them; `-` is stdin
     #[arg(long, value_name = "FILE", group = "origin", conflicts_with = "watch")]
     from_topic_dump: Option<PathBuf>,
-    /// A bundle of `registrar export`
+    /// A bundle of `registrar export`; `-` is stdin
     #[arg(long, value_name = "FILE", group = "origin", conflicts_with = "watch")]
     from_bundle: Option<PathBuf>,
     /// A folder of `registrar export`
@@ -74,10 +74,13 @@ struct SourceFlags {
     #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
     #[arg(conflicts_with_all = ["from", "from_profile", "from_topic_dump", "from_bundle", "from_folder"])]
     glue_suffix: Option<String>,
+    /// Also copy API keys, the policy, and times and authors; needs an administrator of each registrar
+    #[arg(long, conflicts_with_all = ["watch", "from_topic_dump", "from_folder", "from_glue"])]
+    complete: bool,
     /// PEM file of the Ed25519 key whose signature the bundle must have
     #[arg(long, value_name = "FILE", conflicts_with_all = ["from", "from_profile", "from_topic_dump", "from_glue", "from_folder"])]
     public_key: Option<PathBuf>,
-    /// Also read a subject or context that has settings and no version; no registry lists these
+    /// Also read a subject or context that has settings and no version; only a registrar lists these
     #[arg(long, value_name = "SCOPE")]
     also: Vec<String>,
     /// Go on if the target stores a text in another form, which changes its guid
@@ -88,10 +91,13 @@ struct SourceFlags {
 #[derive(Args, Debug, Default)]
 #[command(next_help_heading = "Names, and what is left out")]
 struct MappingFlags {
+    /// Copy only these subjects and the versions that they refer to, also into subjects that exist; `*` stands for any text
+    #[arg(long, value_name = "GLOB", conflicts_with = "watch")]
+    only: Vec<String>,
     /// Leave out a subject of the source with its settings; a `*` at the end stands for any text
     #[arg(long, value_name = "SUBJECT", value_parser = Mapping::pattern)]
     skip: Vec<NamePattern>,
-    /// A file with one value of --skip on each line
+    /// A file with one value of --skip on each line; `#` begins a comment
     #[arg(long, value_name = "FILE")]
     skip_file: Option<PathBuf>,
     /// Leave the configuration of a scope of the target as it is; `:.:` is the top level, `*` is every scope
@@ -127,10 +133,19 @@ impl Import {
     }
 
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (output, MappingFlags { skip, skip_file, keep_config, keep_mode, rename, map_context }) =
+        let (output, MappingFlags { only, skip, skip_file, keep_config, keep_mode, rename, map_context }) =
             (self.target.output, self.mapping);
         let mapping = Mapping { skip, skip_file, keep_config, keep_mode, rename, map_context };
-        let options = ImportOptions { dry_run: self.dry_run, watch: self.watch, state: self.state, mapping, note };
+        let (only, complete) = (only.into_iter().map(SubjectGlob).collect(), self.source.complete);
+        let options = ImportOptions {
+            dry_run: self.dry_run,
+            watch: self.watch,
+            state: self.state,
+            mapping,
+            only,
+            complete,
+            note,
+        };
         let import = registrar_transfer::Import::open(self.workers.open(&self.target.destination()?).await?, options)?;
         if self.abandon {
             let released = import.abandon().await?;
@@ -169,7 +184,7 @@ impl SourceFlags {
 }
 
 fn print_plan(output: Output, plan: &PlanSummary) -> Result<(), Failure> {
-    let PlanSummary { versions, deletes, settings, conflicts } = plan;
+    let PlanSummary { versions, deletes, settings, conflicts, .. } = plan;
     let summary = format!(
         "to write: {versions} versions, {deletes} deletes, {settings} settings; conflicts: {}",
         conflicts.len()
@@ -183,7 +198,7 @@ fn print_plan(output: Output, plan: &PlanSummary) -> Result<(), Failure> {
 }
 
 fn print_comparison(output: Output, comparison: &Comparison, time: Duration) -> Result<(), Failure> {
-    let Comparison { counts, differences, written } = comparison;
+    let Comparison { counts, differences, written, .. } = comparison;
     let (seconds, rate) = (time.as_secs_f64(), *written as u128 * 1_000 / time.as_millis().max(1));
     let mut rows = vec![["COMPARED", "SOURCE", "EQUAL ON TARGET"].map(str::to_owned)];
     rows.extend(

@@ -7,20 +7,27 @@ use clap::builder::TypedValueParser;
 use registrar_transfer::{Api, Workers};
 use std::num::NonZeroU16;
 
+/// A hosted registry limits its callers, and each call of a Lambda function counts against the account's concurrency.
+const REMOTE: NonZeroU16 = NonZeroU16::MIN.saturating_add(7);
+/// Writes to a data folder that arrive together share one sync.
+const LOCAL: NonZeroU16 = NonZeroU16::MIN.saturating_add(31);
+
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct WorkerFlags {
-    /// Calls at one time
-    #[arg(long, value_name = "COUNT", default_value = "8")]
+    /// Calls at one time [default: 8, or 32 for a registry on this machine]
+    #[arg(long, value_name = "COUNT")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=256).try_map(NonZeroU16::try_from))]
-    parallel: NonZeroU16,
+    parallel: Option<NonZeroU16>,
 }
 
 impl WorkerFlags {
     pub(crate) fn workers(self) -> Workers {
-        Workers(self.parallel)
+        Workers(self.parallel.unwrap_or(REMOTE))
     }
 
     pub(crate) async fn open(self, destination: &Destination) -> Result<Api, Failure> {
-        Ok(Api::new(destination.open().await?, self.workers()))
+        let client = destination.open().await?;
+        let is_local = ["://127.0.0.1:", "://localhost:", "://[::1]:"].iter().any(|host| client.name().contains(host));
+        Ok(Api::new(client, Workers(self.parallel.unwrap_or(if is_local { LOCAL } else { REMOTE }))))
     }
 }

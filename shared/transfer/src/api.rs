@@ -1,6 +1,7 @@
 //! Calls of a registry of any maker: its pages, and the ways in which it says that something is absent.
 
 use crate::inventory::shown;
+use crate::surrogates;
 use crate::version::{NamedVersion, VersionKey};
 use crate::workers::Workers;
 use bytes::Bytes;
@@ -10,7 +11,9 @@ use registrar_client::{Call, Failure, RegistryClient, Transport, calls, is_unkno
 use registrar_model::{ContextName, Subject};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::borrow::Cow;
+use std::collections::{BTreeSet, HashSet};
+use std::hash::{BuildHasher, RandomState};
 
 /// The length at which registries cut a list by default.
 const USUAL_LIMIT: usize = 1_000;
@@ -25,9 +28,9 @@ pub struct Api {
 
 /// How a list has ended.
 enum Listing {
-    Complete(Vec<Value>),
+    Complete,
     /// The registry ignores `offset`, so it may have more.
-    OnePage(Vec<Value>),
+    OnePage,
     Unsupported,
     TooLarge(Failure),
 }
@@ -36,7 +39,11 @@ impl Transport for Api {
     type Error = Failure;
 
     async fn send(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Response<Bytes>, Failure> {
-        self.client.send(method, path, body).await
+        let mend = |body: Bytes| match str::from_utf8(&body).map(surrogates::marked) {
+            Ok(Cow::Owned(text)) => text.into(),
+            _ => body,
+        };
+        Ok(self.client.send(method, path, body).await?.map(mend))
     }
 
     fn refused(&self, method: &Method, path: &str, response: &Response<Bytes>) -> Failure {
@@ -73,6 +80,27 @@ impl Api {
     /// Makes a change whose answer is of no use.
     pub(crate) async fn change<T>(&self, call: Call<T>) -> Result<(), Failure> {
         self.call(call.read_as::<IgnoredAny>()).await.map(drop)
+    }
+
+    /// Makes a change. Returns the reason if the registry refuses it in a way that `is_tolerated`.
+    pub(crate) async fn attempt<T>(
+        &self,
+        call: Call<T>,
+        is_tolerated: fn(&Response<Bytes>) -> bool,
+    ) -> Result<Option<String>, Failure> {
+        let answer = self.respond(&call).await?;
+        if answer.status().is_success() {
+            return Ok(None);
+        }
+        if is_tolerated(&answer) {
+            return Ok(Some(self.client.refused(&call.method, &call.path, &answer).message));
+        }
+        Err(self.refused(&call.method, &call.path, &answer))
+    }
+
+    /// Returns whether this is the compatibility API of Apicurio, which has none of the additions of Confluent or registrar.
+    pub(crate) fn is_apicurio(&self) -> bool {
+        self.name.contains("/apis/ccompat/")
     }
 
     /// Changes or deletes what may be absent.
@@ -114,12 +142,12 @@ impl Api {
 
     /// Reads all pages; `None` if the registry lacks the call.
     pub(crate) async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Option<Vec<T>>, Failure> {
-        let path = &call.path;
-        match self.pages(path, is_unsupported).await? {
-            Listing::OnePage(entries) if entries.len() == USUAL_LIMIT => Err(self.fault(&format!(
+        let (path, mut entries) = (&call.path, Vec::new());
+        match self.pages(path, is_unsupported, &mut |entry| entries.push(entry)).await? {
+            Listing::OnePage if entries.len() == USUAL_LIMIT => Err(self.fault(&format!(
                 "{path} has exactly {USUAL_LIMIT} entries and no pages, so it may be cut; raise that registry's limit"
             ))),
-            Listing::Complete(entries) | Listing::OnePage(entries) => self.decode(path, entries).map(Some),
+            Listing::Complete | Listing::OnePage => self.decode(path, entries).map(Some),
             Listing::Unsupported => Ok(None),
             Listing::TooLarge(failure) => Err(failure),
         }
@@ -127,35 +155,41 @@ impl Api {
 
     /// Reads a list of versions, which is empty for an unknown subject.
     pub(crate) async fn numbers(&self, call: Call<Vec<u32>>) -> Result<BTreeSet<u32>, Failure> {
-        match self.pages(&call.path, is_not_found).await? {
-            Listing::Complete(entries) | Listing::OnePage(entries) => self.decode(&call.path, entries),
-            Listing::Unsupported => Ok(BTreeSet::new()),
+        let mut entries = Vec::new();
+        match self.pages(&call.path, is_not_found, &mut |entry| entries.push(entry)).await? {
             Listing::TooLarge(failure) => Err(failure),
+            _ => self.decode(&call.path, entries),
         }
     }
 
-    /// Reads what the registry shows of a list with texts. Pages shrink until they fit into an answer.
-    pub(crate) async fn list_of_schemas<T>(&self, call: Call<T>) -> Result<Vec<Value>, Failure> {
+    /// Shows each entry of a list with texts, and holds one page at a time. Pages shrink until they fit into an answer. The list
+    /// then begins again, so an entry may be shown twice.
+    pub(crate) async fn each_schema<T>(&self, call: Call<T>, mut take: impl FnMut(Value)) -> Result<(), Failure> {
         let mut limit = USUAL_LIMIT;
         loop {
-            match self.pages(&call.clone().with("limit", limit).path, is_unsupported).await? {
-                Listing::Complete(entries) | Listing::OnePage(entries) => return Ok(entries),
-                Listing::Unsupported => return Ok(Vec::new()),
+            match self.pages(&call.clone().with("limit", limit).path, is_unsupported, &mut take).await? {
                 Listing::TooLarge(failure) if limit == 1 => return Err(failure),
                 Listing::TooLarge(_) => limit /= 10,
+                _ => return Ok(()),
             }
         }
     }
 
     /// Follows `Link` if the registry sends it, and else `offset`. A short page may be the registry's limit, so it ends nothing.
-    async fn pages(&self, path: &str, is_absent: fn(&Response<Bytes>) -> bool) -> Result<Listing, Failure> {
+    async fn pages(
+        &self,
+        path: &str,
+        is_absent: fn(&Response<Bytes>) -> bool,
+        take: &mut impl FnMut(Value),
+    ) -> Result<Listing, Failure> {
         let (route, separator) = path.split_once('?').map_or((path, '?'), |(route, _)| (route, '&'));
-        let (mut entries, mut next, mut has_links) = (Vec::new(), path.to_owned(), false);
+        let (mut count, mut next, mut has_links) = (0, path.to_owned(), false);
+        let (hasher, mut seen) = (RandomState::new(), HashSet::new());
         loop {
             let call = Call::<Vec<Value>>::new(Method::GET, &next, None);
             let answer = self.respond(&call).await?;
             if is_absent(&answer) && !has_links {
-                return Ok(if entries.is_empty() { Listing::Unsupported } else { Listing::OnePage(entries) });
+                return Ok(if count == 0 { Listing::Unsupported } else { Listing::OnePage });
             }
             let page = match self.read(&call, &answer) {
                 Err(failure) if answer.status() == StatusCode::UNPROCESSABLE_ENTITY => {
@@ -163,22 +197,37 @@ impl Api {
                 }
                 page => page?,
             };
-            if !page.is_empty() && page.iter().all(|entry| entries.contains(entry)) {
-                return Ok(Listing::OnePage(entries));
+            let known = seen.len();
+            seen.extend(page.iter().map(|entry| hasher.hash_one(entry)));
+            if !page.is_empty() && seen.len() == known {
+                return Ok(Listing::OnePage);
             }
             let (is_empty, link) = (page.is_empty(), next_query(answer.headers()));
-            entries.extend(page);
+            count += page.len();
+            page.into_iter().for_each(&mut *take);
             next = match link {
                 Some(query) => format!("{route}?{query}"),
-                None if is_empty || has_links => return Ok(Listing::Complete(entries)),
-                None => format!("{path}{separator}offset={}", entries.len()),
+                None if is_empty || has_links => return Ok(Listing::Complete),
+                None => format!("{path}{separator}offset={count}"),
             };
             has_links = link.is_some();
         }
     }
 }
 
-fn is_unsupported(answer: &Response<Bytes>) -> bool {
+/// Returns whether an answer refuses one schema for its text or size.
+pub(crate) fn is_odd_schema(answer: &Response<Bytes>) -> bool {
+    let code = serde_json::from_slice::<ErrorBody>(answer.body()).ok().and_then(|error| error.code());
+    answer.status() == StatusCode::PAYLOAD_TOO_LARGE
+        || matches!(code, Some(ErrorCode::InvalidSchema | ErrorCode::SchemaTooLarge))
+}
+
+/// Returns whether an answer refuses one request for what it has, or because the registry lacks the feature.
+pub(crate) fn is_refusal(answer: &Response<Bytes>) -> bool {
+    matches!(answer.status().as_u16(), 400 | 404 | 405 | 409 | 413 | 422 | 501)
+}
+
+pub(crate) fn is_unsupported(answer: &Response<Bytes>) -> bool {
     matches!(answer.status(), StatusCode::BAD_REQUEST | StatusCode::NOT_FOUND) || is_unknown_route(answer)
 }
 

@@ -1,20 +1,25 @@
 //! The export of a registry to a bundle or a folder: `docs/guides/export.md`.
 
 use crate::api::Api;
+use crate::entries::EntryKind;
 use crate::finding::Finding;
+use crate::inventory::Inventory;
+use crate::sources::server::Reading;
 use crate::sources::signature::SigningKey;
-use crate::sources::{bundle, folder, server};
+use crate::sources::{bundle, folder, server, server_entries};
 use crate::{Note, files, soundness};
-use registrar_client::{Failure, calls};
+use registrar_client::Failure;
 use registrar_model::Subject;
 use serde::Serialize;
 use serde_json::Value;
-use std::path::PathBuf;
+use std::collections::BTreeMap;
+use std::io::Write;
+use std::path::{Path, PathBuf};
 
 /// What an export writes.
 #[derive(Debug)]
 pub struct Export {
-    /// The file of the bundle.
+    /// The file of the bundle; `-` is stdout.
     pub bundle: Option<PathBuf>,
     /// The PEM file of the key that signs the bundle.
     pub signing_key: Option<PathBuf>,
@@ -24,10 +29,13 @@ pub struct Export {
     pub replace: bool,
     /// The scopes that are read even if no list has them.
     pub also: Vec<String>,
+    /// Whether the hashes of API keys, the policy, and times and authors are included.
+    pub complete: bool,
 }
 
 /// What was written.
 #[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Exported {
     /// The number of subjects.
     pub subjects: usize,
@@ -35,6 +43,10 @@ pub struct Exported {
     pub versions: usize,
     /// The number of settings.
     pub settings: usize,
+    /// The number of other things by kind, such as `DEKs`.
+    pub entries: BTreeMap<&'static str, usize>,
+    /// The number of things that the export lacks, by kind.
+    pub not_copied: BTreeMap<String, u64>,
     /// What an import would refuse.
     pub findings: Vec<Finding>,
 }
@@ -43,35 +55,55 @@ impl Export {
     /// Reads the registry, and writes the files.
     pub async fn run(&self, api: &Api, note: Note) -> Result<Exported, Failure> {
         let key = self.signing_key.as_deref().map(SigningKey::read).transpose()?;
-        let inventory = server::read(api, &self.also.iter().map(|name| Subject::parse(name)).collect()).await?;
+        let access = if self.complete { server_entries::read_access(api).await? } else { Vec::new() };
+        let also = self.also.iter().map(|name| Subject::parse(name)).collect();
+        let reading = Reading { with_history: self.complete, like: None };
+        let mut inventory = Box::pin(server::read_without(api, &also, &|_| false, reading)).await?;
+        Box::pin(server_entries::read_source(api, &mut inventory, &|_| false, self.complete)).await?;
+        inventory.entries.extend(access);
         if let Some(path) = &self.folder {
             folder::write(&inventory, path, self.replace)?;
         }
         if let Some(path) = &self.bundle {
-            files::replace(path, &bundle::write(&inventory, key.as_ref()))?;
+            write_bundle(path, &bundle::write(&inventory, key.as_ref()))?;
         }
-        for text in &inventory.notes {
-            note(text);
+        inventory.notes.iter().cloned().chain(inventory.not_copied()).for_each(|text| note(&text));
+        for secret in secrets(&inventory) {
+            note(&format!("warning: the export has {secret}, and is not encrypted"));
         }
-        let of_configs =
-            inventory.settings.values().flat_map(|one| [&one["defaultMetadata"], &one["overrideMetadata"]]);
-        let mut metadata =
-            inventory.versions.values().filter_map(|one| one.content.metadata.as_ref()).chain(of_configs);
-        if metadata.any(|one| one.get("sensitive").is_some()) {
-            note("warning: the export has sensitive metadata, and is not encrypted");
-        }
-        match api.find_if_supported(calls::keks().flag("deleted", true).with("limit", 1).read_as::<Value>()).await {
-            Ok(keks) if keks.as_ref().and_then(|keks| keks.get(0)).is_none() => {}
-            Ok(_) => note("warning: the export lacks the KEKs and DEKs, without which encrypted fields cannot be read"),
-            Err(why) => {
-                note(&format!("warning: the export has no KEKs and DEKs, and the registry may have some: {why}"));
-            }
-        }
+        let mut entries = BTreeMap::new();
+        inventory.entries.keys().for_each(|key| *entries.entry(key.kind.plural()).or_default() += 1);
         Ok(Exported {
             subjects: inventory.subjects().len(),
             versions: inventory.versions.len(),
             settings: inventory.settings.len(),
+            entries,
             findings: soundness::check(&inventory),
+            not_copied: inventory.left_out,
         })
     }
+
+    /// Returns whether the bundle goes to stdout, where nothing else may be printed then.
+    pub fn uses_stdout(&self) -> bool {
+        self.bundle.as_deref().is_some_and(files::is_stream)
+    }
+}
+
+fn write_bundle(path: &Path, text: &str) -> Result<(), String> {
+    if !files::is_stream(path) {
+        return files::replace(path, text);
+    }
+    let mut out = std::io::stdout().lock();
+    out.write_all(text.as_bytes()).and_then(|()| out.flush()).map_err(files::at(Path::new("stdout")))
+}
+
+fn secrets(inventory: &Inventory) -> impl Iterator<Item = &'static str> {
+    let of_configs = inventory.settings.values().flat_map(|one| [&one["defaultMetadata"], &one["overrideMetadata"]]);
+    let of_drafts = inventory.entries_of(EntryKind::Draft).map(|(_, draft)| &draft["metadata"]);
+    let of_versions = inventory.versions.values().filter_map(|one| one.content.metadata.as_ref());
+    let is_sensitive = of_versions.chain(of_configs).chain(of_drafts).any(|one| one.get("sensitive").is_some());
+    let has_props = |kek: &Value| kek["kmsProps"].as_object().is_some_and(|props| !props.is_empty());
+    let has_props = inventory.entries_of(EntryKind::Kek).any(|(_, kek)| has_props(kek));
+    let kinds = [(is_sensitive, "sensitive metadata"), (has_props, "the kmsProps of KEKs, which may be credentials")];
+    kinds.into_iter().filter_map(|(has, kind)| has.then_some(kind))
 }

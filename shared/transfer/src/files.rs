@@ -1,5 +1,6 @@
 //! Whole files, with errors that name them.
 
+use registrar_text::Comments;
 use sha2::{Digest, Sha256};
 use std::fmt::Display;
 use std::fs::{self, File};
@@ -7,13 +8,30 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
+/// A dump or bundle has a whole registry.
+const MAX_BYTES: u64 = 16 << 30;
+
 /// Returns a function that puts the path in front of an error.
 pub(crate) fn at<E: Display>(path: &Path) -> impl Fn(E) -> String {
     move |error| format!("{}: {error}", path.display())
 }
 
 pub(crate) fn read(path: &Path) -> Result<String, String> {
-    fs::read_to_string(path).map_err(at(path))
+    let comments = if path.extension().is_some_and(|end| end == "proto") { Comments::Slashes } else { Comments::None };
+    registrar_text::read(path, comments, MAX_BYTES).map_err(at(path))
+}
+
+/// Returns whether a path is `-`, which stands for stdin or stdout.
+pub(crate) fn is_stream(path: &Path) -> bool {
+    path == Path::new("-")
+}
+
+pub(crate) fn read_or_stdin(path: &Path) -> Result<String, String> {
+    if is_stream(path) {
+        return registrar_text::read_from(io::stdin().lock(), Comments::None, MAX_BYTES)
+            .map_err(at(Path::new("stdin")));
+    }
+    read(path)
 }
 
 /// Replaces a file in one step that survives a crash. Only the owner may read the new file.

@@ -1,5 +1,7 @@
 //! All that a registry holds, whatever it was read from.
 
+use crate::entries::{EntryKey, EntryKind};
+use crate::sources::catalog::Catalog;
 use crate::version::{StoredVersion, VersionKey};
 use registrar_model::{ContextName, Subject};
 use serde::{Deserialize, Serialize};
@@ -45,14 +47,51 @@ pub(crate) struct Inventory {
     pub(crate) highest_ids: BTreeMap<ContextName, u32>,
     /// What the reader left out or could not know.
     pub(crate) notes: BTreeSet<String>,
+    /// KEKs, DEKs, drafts, content rules and, in a complete copy, keys, the policy and histories.
+    pub(crate) entries: BTreeMap<EntryKey, Value>,
+    /// How many things of each kind the source has and this inventory lacks.
+    pub(crate) left_out: BTreeMap<String, u64>,
+    /// What a registrar has told of its whole table; `None` for any other source.
+    pub(crate) catalog: Option<Catalog>,
+    /// The scopes that the reader has skipped.
+    pub(crate) skipped: BTreeSet<Subject>,
+    /// The versions whose text is not its own canonical form, and must be stored as it is.
+    pub(crate) verbatim: BTreeSet<VersionKey>,
+    /// Whether the source may have KEKs and DEKs that could not be read.
+    pub(crate) hides_keks: bool,
+    /// Whether it is a chosen part of its source, which is added to whatever else the target has.
+    pub(crate) is_part: bool,
 }
 
 impl Inventory {
     /// Adds a version, and returns the one that it replaces.
     pub(crate) fn insert(&mut self, key: VersionKey, mut version: StoredVersion) -> Option<StoredVersion> {
         self.raise(key.subject.context(), version.id);
+        if version.content.mend() {
+            self.notes.insert(format!("{key} has half a surrogate pair, which becomes a question mark"));
+        }
         version.content.tidy();
         self.versions.insert(key, version)
+    }
+
+    pub(crate) fn leave_out(&mut self, what: &str, count: impl TryInto<u64>) {
+        if let Ok(count @ 1..) = count.try_into() {
+            *self.left_out.entry(what.to_owned()).or_default() += count;
+        }
+    }
+
+    /// Returns a line for each kind of thing that is left out.
+    pub(crate) fn not_copied(&self) -> impl Iterator<Item = String> {
+        self.left_out.iter().map(|(what, count)| format!("not copied: {what}: {count}"))
+    }
+
+    pub(crate) fn entries_of(&self, kind: EntryKind) -> impl Iterator<Item = (&EntryKey, &Value)> {
+        self.entries.iter().filter(move |(key, _)| key.kind == kind)
+    }
+
+    /// Returns whether it has keys, policy and histories. A complete export always has a policy, if only an empty one.
+    pub(crate) fn is_complete(&self) -> bool {
+        self.entries.contains_key(&EntryKey::policy())
     }
 
     pub(crate) fn raise(&mut self, context: &ContextName, id: u32) {

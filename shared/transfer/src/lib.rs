@@ -6,14 +6,17 @@
 mod api;
 mod apply;
 mod config;
+mod entries;
 mod export;
 mod files;
 mod finding;
 mod import;
 mod inventory;
 mod order;
+mod shared_text;
 mod soundness;
 mod sources;
+mod surrogates;
 mod verify;
 mod version;
 mod workers;

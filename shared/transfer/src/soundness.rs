@@ -4,7 +4,7 @@ use crate::finding::Finding;
 use crate::inventory::Inventory;
 use crate::order::waves;
 use crate::version::VersionKey;
-use registrar_formats::{NamedText, Strictness};
+use registrar_formats::{NamedText, Schema, Strictness};
 use registrar_model::{SchemaId, SchemaType, Version};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -35,6 +35,11 @@ pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
 
 /// Returns the text that a registry stores for a version (rest-api.md §6.11).
 pub(crate) fn canonical_text(inventory: &Inventory, key: &VersionKey) -> Result<String, Finding> {
+    parsed(inventory, key).map(|schema| schema.text().to_owned())
+}
+
+/// Reads a version as an import does.
+pub(crate) fn parsed(inventory: &Inventory, key: &VersionKey) -> Result<Schema, Finding> {
     let content = &inventory.versions[key].content;
     let invalid =
         |why: String| Finding::new("text", &key.subject, format!("version {} is not valid: {why}", key.number));
@@ -42,8 +47,14 @@ pub(crate) fn canonical_text(inventory: &Inventory, key: &VersionKey) -> Result<
     let schema_type = schema_type.ok_or_else(|| invalid(format!("the type {} is unknown", content.schema_type)))?;
     let parsed =
         registrar_formats::parse(schema_type, &content.schema, &referenced_texts(inventory, key), Strictness::Existing);
-    let text = parsed.and_then(|schema| schema.check_remote().map(|()| schema.text().to_owned()));
-    text.map_err(|error| invalid(error.to_string()))
+    parsed.and_then(|schema| schema.check_remote().map(|()| schema)).map_err(|error| invalid(error.to_string()))
+}
+
+/// Returns whether a text that a registry answers is that of a version, in another form.
+pub(crate) fn is_form_of(inventory: &Inventory, key: &VersionKey, text: &str) -> bool {
+    let content = &inventory.versions[key].content;
+    let parse = |of| registrar_formats::parse(of, text, &referenced_texts(inventory, key), Strictness::Existing).ok();
+    SchemaType::parse(&content.schema_type).and_then(parse).is_some_and(|schema| *schema.text() == *content.schema)
 }
 
 /// Returns whether a registry stores a version as this text, with or without normalization.
@@ -68,7 +79,7 @@ fn referenced_texts(inventory: &Inventory, key: &VersionKey) -> Vec<NamedText> {
         if seen.insert(&reference.name)
             && let Some((key, target)) = inventory.versions.get_key_value(&reference.target(context))
         {
-            let text = NamedText { name: reference.name.clone(), text: target.content.schema.clone() };
+            let text = NamedText { name: reference.name.clone(), text: target.content.schema.to_string() };
             stack.push((Some(text), key.subject.context(), target.content.references.iter()));
         }
     }

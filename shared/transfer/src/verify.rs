@@ -45,7 +45,7 @@ async fn check_answers(api: &Api, inventory: &Inventory) -> Result<Vec<Finding>,
     let subjects = inventory.subjects().into_iter().filter(|subject| has_path(subject));
     let targets = referrers(inventory).into_iter().filter(|(target, _)| has_path(&target.subject));
     let found = [
-        api.workers.each("ids", ids(inventory), async |(key, version)| check_id(api, key, version).await).await?,
+        api.workers.each("ids", ids(inventory), async |(key, _)| check_id(api, inventory, key).await).await?,
         api.workers.each("guids", ids(inventory), async |(key, version)| check_guid(api, key, version).await).await?,
         api.workers.each("subjects", subjects, async |subject| check_latest(api, inventory, subject).await).await?,
         api.workers
@@ -64,9 +64,14 @@ pub(crate) fn ids(inventory: &Inventory) -> Vec<(&VersionKey, &StoredVersion)> {
 }
 
 /// Fetches a schema as a consumer does.
-pub(crate) async fn check_id(api: &Api, key: &VersionKey, version: &StoredVersion) -> Result<Option<Finding>, Failure> {
+pub(crate) async fn check_id(api: &Api, inventory: &Inventory, key: &VersionKey) -> Result<Option<Finding>, Failure> {
+    let version = &inventory.versions[key];
+    let is_same = |content: &Content| {
+        Content { schema: version.content.schema.clone(), ..content.clone() } == version.content
+            && soundness::is_form_of(inventory, key, &content.schema)
+    };
     let why = match content_at(api, by_id(key.subject.context(), version.id, false)).await? {
-        Some(content) if content == version.content => return Ok(None),
+        Some(content) if content == version.content || is_same(&content) => return Ok(None),
         Some(_) => "answers another schema",
         None => "is not found",
     };
@@ -87,6 +92,7 @@ async fn check_guid(api: &Api, key: &VersionKey, version: &StoredVersion) -> Res
 async fn content_at(api: &Api, call: Call<SchemaString<'static>>) -> Result<Option<Content>, Failure> {
     let Some(answer) = api.find(call.clone().whole()).await? else { return Ok(None) };
     let mut content = Content::answered(answer).map_err(|error| api.unreadable(&call.method, &call.path, &error))?;
+    content.mend();
     content.tidy();
     Ok(Some(content))
 }

@@ -4,6 +4,8 @@
 //! them. Metadata and rules stay JSON, so that members which registrar does not know are copied too.
 
 use crate::inventory::shown;
+use crate::shared_text::SharedText;
+use crate::surrogates::{self, MARK, REPLACEMENT};
 use registrar_api::{Schema, SchemaReference, SchemaString};
 use registrar_client::Whole;
 use registrar_model::{ContextName, Reference, Subject, VersionState};
@@ -133,7 +135,7 @@ pub(crate) struct Content {
     pub(crate) metadata: Option<Value>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) rule_set: Option<Value>,
-    pub(crate) schema: String,
+    pub(crate) schema: SharedText,
 }
 
 impl Content {
@@ -156,7 +158,7 @@ impl Content {
         let [metadata, rule_set] =
             ["metadata", "ruleSet"].map(|name| answer.get(name).filter(|value| !value.is_null()).cloned());
         let references = references.into_iter().map(stored).collect();
-        Ok(Self { schema_type: schema_type.to_owned(), references, metadata, rule_set, schema })
+        Ok(Self { schema_type: schema_type.to_owned(), references, metadata, rule_set, schema: schema.into() })
     }
 
     /// Gives all members but the text the form that a registry answers, so that equal contents compare as equal.
@@ -166,6 +168,25 @@ impl Content {
         }
         self.metadata.iter_mut().for_each(tidy_metadata);
         self.rule_set.iter_mut().for_each(tidy_rules);
+    }
+
+    /// Replaces half surrogate pairs, and returns whether there were any.
+    pub(crate) fn mend(&mut self) -> bool {
+        let text =
+            if self.schema_type == "PROTOBUF" { (&*self.schema).into() } else { surrogates::marked(&self.schema) };
+        let mut is_mended = text.contains(MARK);
+        if is_mended {
+            self.schema = text.replace(MARK, REPLACEMENT).into();
+        }
+        for value in self.metadata.iter_mut().chain(&mut self.rule_set) {
+            let text = value.to_string();
+            if text.contains(MARK)
+                && let Ok(mended) = serde_json::from_str(&text.replace(MARK, REPLACEMENT))
+            {
+                (*value, is_mended) = (mended, true);
+            }
+        }
+        is_mended
     }
 
     /// Computes the guid. Fails if a registry would refuse the metadata or the rules.

@@ -6,6 +6,7 @@ import base64
 import functools
 import json
 import logging
+import subprocess
 import sys
 import tempfile
 from pathlib import Path
@@ -26,7 +27,7 @@ from google.protobuf.descriptor_pool import Default
 from google.protobuf.message_factory import GetMessageClass
 from serve.checks import Checks
 from serve.http_client import Http
-from serve.process import Serve
+from serve.process import Serve, binary
 from tink._kms_clients import reset_kms_clients
 
 checks = Checks()
@@ -163,6 +164,25 @@ def rotation_and_deletes(registry):
     checks.equal([topic.read(data, "viewer") for data in records], [None, None, VALUE], "a permanent delete closes its records")
 
 
+def after_a_move(registry):
+    """A complete backup goes into another server, where the old API keys and the moved DEKs must read the old records."""
+    topics = [Topic(registry, "moved-" + kind.lower(), kind, "moved") for kind in TEXTS]
+    records = [topic.write("operator") for topic in topics]
+    with Serve("--listen", "127.0.0.1:0", "--in-memory", env=SETTINGS) as server:
+        keys = [Http(url).post("/x/keys", {"principal": "mover", "roles": ["administrator"]}, headers=ADMINISTRATOR).json["key"]
+                for url in (registry.url, server.url)]
+        bundle = subprocess.check_output([binary(), "export", "--complete", "--bundle", "-", "--url", registry.url],
+                                         env={"REGISTRAR_API_KEY": keys[0]})
+        with tempfile.TemporaryDirectory() as work:
+            subprocess.run([binary(), "import", "--complete", "--from-bundle", "-", "--url", server.url, "--state", work + "/state"],
+                           input=bundle, env={"REGISTRAR_API_KEY": keys[1]}, check=True, stdout=subprocess.DEVNULL)
+        checks.equal([key for key in registry.in_clear if key.encode() in bundle], [], "the bundle has no DEK in clear")
+        old, registry.url = registry.url, server.url
+        checks.equal([topic.read(data, "viewer") for topic, data in zip(topics, records)], [VALUE] * 3,
+                     "fields that were encrypted before a move are read after it")
+        registry.url = old
+
+
 def main():
     print("confluent-kafka[encryption] %s" % client_version)
     # The client logs each key that it cannot unwrap.
@@ -171,7 +191,7 @@ def main():
     with tempfile.TemporaryDirectory() as work, tempfile.TemporaryFile() as log:
         with Serve("--listen", "127.0.0.1:0", "--data", work, env=SETTINGS, log=log) as server:
             registry = Registry(server)
-            for step in (own_key, shared_key, rotation_and_deletes):
+            for step in (own_key, shared_key, rotation_and_deletes, after_a_move):
                 checks.run(functools.wraps(step)(functools.partial(step, registry)))
             events = registry.get("/x/audit?limit=1000").body
             checks.equal(server.stop(), 0, "the server stops cleanly")

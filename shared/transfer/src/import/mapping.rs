@@ -1,10 +1,13 @@
 //! What an import leaves out, and the names that it changes.
 
-use crate::files::{self, at};
+use super::skip_list;
+use crate::entries::{EntryKey, EntryKind};
 use crate::inventory::{Inventory, SettingKind, scope_of, shown};
 use crate::version::{StoredReference, StoredVersion, VersionKey};
 use registrar_model::{ContextName, NamePattern, Subject};
-use serde_json::Value;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 /// What an import leaves out, and the names that it changes.
@@ -38,9 +41,7 @@ impl Mapping {
 
     pub(super) fn read_skip_file(&mut self) -> Result<(), String> {
         let Some(path) = self.skip_file.take() else { return Ok(()) };
-        for line in files::read(&path)?.lines().filter(|line| !line.is_empty()) {
-            self.skip.push(Self::pattern(line).map_err(at(&path))?);
-        }
+        self.skip.extend(skip_list::read(&path)?);
         Ok(())
     }
 
@@ -55,6 +56,24 @@ impl Mapping {
 
     pub(super) fn skips(&self, subject: &Subject) -> bool {
         has(&self.skip, subject)
+    }
+
+    /// Counts the skipped subjects, and notes each pattern that skips nothing.
+    pub(super) fn note_skips(&self, source: &mut Inventory) {
+        if self.skip.is_empty() {
+            return;
+        }
+        let mut skipped = source.scopes();
+        skipped.extend(source.entries.keys().map(|key| &key.scope).chain(&source.skipped).cloned());
+        skipped.retain(|scope| self.skips(scope));
+        source.leave_out("skipped subjects", skipped.iter().filter(|scope| !scope.is_context()).count());
+        let names: Vec<_> = skipped.iter().map(shown).collect();
+        for pattern in self.skip.iter().filter(|pattern| !names.iter().any(|name| pattern.matches(name))) {
+            let star = if matches!(pattern, NamePattern::Prefix(_)) { "*" } else { "" };
+            source
+                .notes
+                .insert(format!("warning: `{}{star}` is to be skipped, and matches no subject", pattern.stem()));
+        }
     }
 
     /// Returns the name on the target.
@@ -81,7 +100,9 @@ impl Mapping {
                 return Err(format!("{other} and {subject} would both be named {}", self.subject(subject)));
             }
         }
-        let mut mapped = Inventory { notes: source.notes, ..Inventory::default() };
+        let Inventory { notes, left_out, hides_keks, is_part, .. } = source;
+        let mut mapped = Inventory { notes, left_out, hides_keks, is_part, ..Inventory::default() };
+        self.map_entries(source.entries, &mut mapped)?;
         for (key, mut version) in source.versions.into_iter().filter(|(key, _)| !self.skips(&key.subject)) {
             self.map_references(&key, &mut version, &mut mapped)?;
             mapped.insert(VersionKey { subject: self.subject(&key.subject), number: key.number }, version);
@@ -93,6 +114,49 @@ impl Mapping {
             mapped.raise(self.context(context), *id);
         }
         Ok(mapped)
+    }
+
+    fn map_entries(&self, entries: BTreeMap<EntryKey, Value>, mapped: &mut Inventory) -> Result<(), String> {
+        let renames = !self.rename.is_empty() || !self.map_context.is_empty();
+        let keeps_rules =
+            renames || self.keeps(SettingKind::Config, &Subject::parse("")) || self.skips(&Subject::parse(""));
+        let mut unused = BTreeSet::new();
+        for (key, mut value) in entries {
+            if key.kind == EntryKind::Rule && keeps_rules {
+                mapped.leave_out("content rules, since names change or the top level is kept", 1);
+            } else if !key.kind.is_of_subject() {
+                mapped.entries.insert(key, value);
+            } else if self.skips(&key.scope) {
+                unused.extend((key.kind == EntryKind::Dek).then(|| EntryKey::kek_of(&value)));
+            } else {
+                if renames && key.kind == EntryKind::Draft {
+                    self.map_draft(&key.scope, &mut value)?;
+                }
+                let scope = self.subject(&key.scope);
+                if mapped.entries.insert(EntryKey::new(key.kind, &scope, &key.name), value).is_some() {
+                    return Err(format!("{scope} would get the {} {} from two subjects", key.kind.name(), key.name));
+                }
+            }
+        }
+        let used: BTreeSet<_> = mapped.entries_of(EntryKind::Dek).map(|(_, dek)| EntryKey::kek_of(dek)).collect();
+        let dropped = unused.difference(&used).filter_map(|kek| mapped.entries.remove(kek)).count();
+        mapped.leave_out("KEKs that only skipped subjects use", dropped);
+        Ok(())
+    }
+
+    fn map_draft(&self, subject: &Subject, draft: &mut Value) -> Result<(), String> {
+        let Some(listed) = draft.get_mut("references") else { return Ok(()) };
+        let mut references =
+            Vec::<StoredReference>::deserialize(&*listed).map_err(|error| format!("a draft of {subject}: {error}"))?;
+        let context = self.subject(subject).context().clone();
+        for reference in &mut references {
+            let target = self.subject(&reference.target(subject.context()).subject);
+            if reference.target(&context).subject != target {
+                reference.subject = target.to_string();
+            }
+        }
+        *listed = json!(references);
+        Ok(())
     }
 
     fn map_references(

@@ -1,13 +1,18 @@
 //! The copy of a source into a registry, with the same ids: `docs/guides/migrate.md`.
 
+mod entry_plan;
+mod id_table;
 mod journal;
 mod mapping;
 mod modes;
 mod preflight;
 mod report;
 mod reservation;
+mod selection;
 mod session;
+mod skip_list;
 mod source;
+mod texts;
 mod writer;
 
 pub use mapping::Mapping;
@@ -16,11 +21,11 @@ pub use source::{Origin, Source};
 
 use crate::{Api, Finding, Note};
 use journal::{Journal, JournalFile};
-use preflight::ImportPlan;
 use registrar_client::{Exit, Failure};
-use registrar_model::Subject;
+use registrar_model::{Subject, SubjectGlob};
 use serde::Serialize;
 use session::{Round, Session};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -35,6 +40,10 @@ pub struct ImportOptions {
     pub state: PathBuf,
     /// What is left out or renamed.
     pub mapping: Mapping,
+    /// The subjects to copy, with the versions that they refer to; all if it is empty.
+    pub only: Vec<SubjectGlob>,
+    /// Whether API keys, the policy, and times and authors are copied.
+    pub complete: bool,
     /// What takes its notes.
     pub note: Note,
 }
@@ -50,13 +59,16 @@ pub enum Outcome {
 
 /// What an import would write.
 #[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct PlanSummary {
     /// The number of versions to write or to undelete.
     pub versions: usize,
     /// The number of soft and permanent deletes.
     pub deletes: usize,
-    /// The number of settings, with the modes.
+    /// The number of settings, with modes, KEKs, DEKs, drafts, rules, keys and the policy.
     pub settings: usize,
+    /// The number of things that the source has and the import leaves out, by kind.
+    pub not_copied: BTreeMap<String, u64>,
     /// What keeps it from writing.
     pub conflicts: Vec<Finding>,
 }
@@ -114,12 +126,13 @@ async fn copy<S: AsyncFnMut()>(
     options: &ImportOptions,
     listen: impl FnOnce() -> Result<S, Failure>,
 ) -> Result<Outcome, Failure> {
-    let mut round = session.read().await?;
+    let mut round = session.read(true).await?;
+    session.check_target(&round).await?;
     session.check_range(&round).await?;
     // A watch that has begun goes on beside its conflicts, also after a restart.
     let is_resumed_watch = options.watch.is_some() && session.held() > 0;
-    if options.dry_run || !(round.plan.conflicts.is_empty() || is_resumed_watch) {
-        return Ok(Outcome::Planned(summary(round.plan)));
+    if options.dry_run || (round.plan.is_blocked() && !is_resumed_watch) {
+        return Ok(Outcome::Planned(session.summary(round)));
     }
     if let Some(pause) = options.watch {
         round = Box::pin(watch(session, round, pause, listen()?, options.note)).await?;
@@ -144,20 +157,20 @@ async fn watch(
     drop(first);
     note("following the source; stop its writers, then press Ctrl-C");
     while tokio::time::timeout(pause, stop()).await.is_err() {
-        match follow(session, note).await {
+        match follow(session, note, false).await {
             Err(failure) if failure.exit == Exit::Usage => return Err(failure),
             Err(failure) => note(&format!("this round failed: {failure}")),
             Ok(_) => {}
         }
     }
     tokio::select! {
-        last = follow(session, note) => last,
+        last = follow(session, note, true) => last,
         () = stop() => Err("stopped by a second signal".into()),
     }
 }
 
-async fn follow(session: &mut Session<'_>, note: Note) -> Result<Round, Failure> {
-    let mut round = session.read().await?;
+async fn follow(session: &mut Session<'_>, note: Note, is_last: bool) -> Result<Round, Failure> {
+    let mut round = session.read(is_last).await?;
     session.check_range(&round).await?;
     let changes = round.plan.changes();
     session.write(&mut round).await?;
@@ -165,13 +178,4 @@ async fn follow(session: &mut Session<'_>, note: Note) -> Result<Round, Failure>
         note(&format!("changes copied: {changes}"));
     }
     Ok(round)
-}
-
-fn summary(plan: ImportPlan) -> PlanSummary {
-    PlanSummary {
-        versions: plan.writes.len() + plan.undeletes.len(),
-        deletes: plan.soft_deletes.len() + plan.removals.len(),
-        settings: plan.settings.len() + plan.modes.len(),
-        conflicts: plan.conflicts,
-    }
 }

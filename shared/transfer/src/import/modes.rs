@@ -1,13 +1,20 @@
 //! The switch of a subject to IMPORT, and back.
 
 use super::journal::Journal;
+use super::preflight::ImportPlan;
+use super::reservation;
 use crate::api::{Api, all_versions};
-use crate::inventory::IMPORT;
+use crate::inventory::{IMPORT, Inventory, scope_of, shown};
+use http::StatusCode;
 use registrar_api::Mode;
-use registrar_client::Failure;
 use registrar_client::calls::{self, Setting};
+use registrar_client::{Exit, Failure, Transport};
 use registrar_model::Subject;
 use serde_json::json;
+use std::collections::BTreeMap;
+
+/// From this many subjects on, an empty context is switched as a whole, which saves four calls for each.
+const MANY_SUBJECTS: usize = 200;
 
 /// Switches a subject that has no version. It looks again just before, because the switch drops soft-deleted versions.
 pub(super) async fn switch(api: &Api, subject: &Subject) -> Result<(), Failure> {
@@ -15,6 +22,59 @@ pub(super) async fn switch(api: &Api, subject: &Subject) -> Result<(), Failure> 
         return Err(api.fault(&format!("another writer has registered {subject}")));
     }
     set(api, subject, IMPORT).await
+}
+
+/// Switches a scope that may have versions. With force, nothing is dropped.
+pub(super) async fn force(api: &Api, scope: &Subject) -> Result<(), Failure> {
+    api.change(calls::set(Setting::Mode, scope, json!({ "mode": IMPORT })).flag("force", true)).await
+}
+
+/// Makes a switch of a plan.
+pub(super) async fn open(api: &Api, plan: &ImportPlan, scope: &Subject) -> Result<(), Failure> {
+    if !scope.is_context() && !plan.forced.contains(scope) {
+        return switch(api, scope).await;
+    }
+    force(api, scope).await?;
+    if scope.is_context() {
+        let subjects = api.list(calls::subjects().flag("deleted", true).with("subjectPrefix", shown(scope))).await?;
+        if let Some(name) = subjects.unwrap_or_default().first() {
+            return Err(api.fault(&format!("another writer has registered {name}")));
+        }
+    }
+    Ok(())
+}
+
+/// Replaces the switches of many subjects by that of their context, if it is empty and the caller may change its mode.
+pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) -> Result<(), Failure> {
+    let mut counts: BTreeMap<Subject, usize> = BTreeMap::new();
+    plan.switches.iter().for_each(|subject| *counts.entry(scope_of(subject.context())).or_default() += 1);
+    for subject in target.subjects() {
+        counts.remove(&scope_of(subject.context()));
+    }
+    let sees_all = target.catalog.as_ref().is_some_and(|catalog| catalog.hidden_subjects == 0);
+    counts.retain(|scope, count| sees_all && *count >= MANY_SUBJECTS && target.mode(scope) == "READWRITE");
+    for scope in counts.into_keys() {
+        let is_allowed = match api.call(calls::explain("updateMode").with("resource", shown(&scope))).await {
+            Ok(explanation) => explanation.allowed,
+            // An open registry explains nothing.
+            Err(failure) if failure.exit == Exit::Denied => true,
+            Err(failure) => return Err(failure),
+        };
+        if is_allowed {
+            plan.switches.retain(|subject| subject.context() != scope.context() || target.own_mode(subject).is_some());
+            plan.switches.insert(scope);
+        }
+    }
+    Ok(())
+}
+
+/// Fails if a target has no call that sets a mode. The mode that it asks for is not valid, so nothing changes.
+pub(super) async fn check_support(api: &Api) -> Result<(), Failure> {
+    let answer = api.respond(&calls::set(Setting::Mode, reservation::SUBJECT, json!({ "mode": "PROBE" }))).await?;
+    if matches!(answer.status(), StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED | StatusCode::NOT_IMPLEMENTED) {
+        return Err(api.fault("this registry has no IMPORT mode, so it cannot take schemas with their ids"));
+    }
+    Ok(())
 }
 
 pub(super) async fn set(api: &Api, scope: &Subject, mode: &str) -> Result<(), Failure> {

@@ -12,6 +12,7 @@ use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
 use std::collections::{BTreeSet, HashMap};
 
+const IN_CONFLICT: &str = "which is in conflict";
 const CHANGED: &str = "another writer has changed it on the target";
 
 /// The writes that make the target agree with the source. None of them touches what is in conflict.
@@ -20,8 +21,10 @@ pub(super) struct ImportPlan {
     pub(super) conflicts: Vec<Finding>,
     /// Versions that a watch has copied, and the source has permanently deleted since.
     pub(super) removals: BTreeSet<VersionKey>,
-    /// The subjects to switch to IMPORT.
+    /// The subjects to switch to IMPORT. An empty context may stand for its subjects.
     pub(super) switches: BTreeSet<Subject>,
+    /// Those of them that have versions. They are switched with force, which deletes nothing.
+    pub(super) forced: BTreeSet<Subject>,
     pub(super) writes: BTreeSet<VersionKey>,
     /// Versions that a watch has soft-deleted, and the source has undeleted since.
     pub(super) undeletes: BTreeSet<VersionKey>,
@@ -38,6 +41,17 @@ impl ImportPlan {
     /// Returns the number of changes before the end.
     pub(super) fn changes(&self) -> usize {
         self.removals.len() + self.changed_versions().count() + self.settings.len()
+    }
+
+    /// Returns whether the plan switches a subject that has no version, so that no other importer has written to it.
+    pub(super) fn opens(&self, subject: &Subject) -> bool {
+        (self.switches.contains(subject) || self.switches.contains(&scope_of(subject.context())))
+            && !self.forced.contains(subject)
+    }
+
+    /// Returns whether a conflict keeps the import from writing. A text that cannot be read stops only its subject and referrers.
+    pub(super) fn is_blocked(&self) -> bool {
+        self.conflicts.iter().any(|conflict| conflict.kind != "text" && !conflict.message.ends_with(IN_CONFLICT))
     }
 
     /// Returns a version for each write that it gets, the removals left aside.
@@ -73,9 +87,9 @@ impl Preflight<'_> {
         let obstacles: Vec<_> = changed.into_iter().filter_map(|subject| self.obstacle(subject)).collect();
         plan.conflicts.extend(obstacles);
         let blocked = self.leave_out_conflicts(&mut plan);
-        plan.switches.extend(
-            plan.writes.iter().map(|key| key.subject.clone()).filter(|subject| self.target.mode(subject) != IMPORT),
-        );
+        let opened = plan.changed_versions().filter(|key| self.source.is_part || plan.writes.contains(key));
+        plan.switches = opened.map(|key| &key.subject).filter(|one| self.target.mode(one) != IMPORT).cloned().collect();
+        plan.forced = plan.switches.iter().filter(|subject| self.target.has_versions(subject)).cloned().collect();
         self.plan_settings(&blocked, &mut plan);
         self.note_writes(&plan);
         plan.conflicts.sort();
@@ -84,12 +98,16 @@ impl Preflight<'_> {
 
     fn plan_version(&mut self, key: &VersionKey, plan: &mut ImportPlan) -> Result<(), String> {
         let (wanted, found) = (self.source.versions.get(key), self.target.versions.get(key));
-        let mark = Mark::version(key, found);
-        let (is_known, is_expected) = (self.journal.knows(&mark), self.journal.expects(&mark));
-        let may_undelete = self.follows && is_expected && self.can_undelete;
+        // Only a watch has to tell its own writes from those of others, and a mark costs a checksum.
+        let mark = self.follows.then(|| Mark::version(key, found));
+        let (is_known, is_expected) =
+            mark.as_ref().map_or((false, false), |mark| (self.journal.knows(mark), self.journal.expects(mark)));
+        let may_undelete = (is_expected || self.source.is_part) && self.can_undelete;
         match (wanted, found) {
             (Some(wanted), Some(found)) if wanted.agrees_with(found) => {
-                self.journal.settle(mark);
+                if let Some(mark) = mark {
+                    self.journal.settle(mark);
+                }
             }
             _ if self.follows && is_known && !is_expected => return Err(CHANGED.to_owned()),
             (Some(wanted), Some(found)) if wanted.is_same_schema(found) && (!found.deleted || may_undelete) => {
@@ -104,7 +122,9 @@ impl Preflight<'_> {
             }
             (_, Some(_)) if self.follows && is_expected => plan.removals.extend([key.clone()]),
             (Some(wanted), Some(found)) => return Err(difference(wanted, found)),
-            (None, _) if self.source.has_versions(&key.subject) => return Err("only the target has it".to_owned()),
+            (None, _) if self.source.has_versions(&key.subject) && !self.source.is_part => {
+                return Err("only the target has it".to_owned());
+            }
             (None, _) => {}
         }
         Ok(())
@@ -160,12 +180,20 @@ impl Preflight<'_> {
         if self.target.is_alias(subject) {
             return Some(Finding::new("alias", subject, "it is an alias on the target"));
         }
-        let why = "its versions differ, and a subject that has versions on the target is never switched to IMPORT";
+        let why =
+            "its versions differ, and a subject that has versions on the target is switched to IMPORT only by --only";
         (!self.may_import(subject)).then(|| Finding::new("mode", subject, why))
     }
 
     fn may_import(&self, subject: &Subject) -> bool {
-        self.target.mode(subject) == IMPORT || !self.target.has_versions(subject)
+        self.target.mode(subject) == IMPORT || !self.target.has_versions(subject) || self.may_force(subject)
+    }
+
+    /// Returns whether the user has asked to add to a subject: by `--only`, or by putting its context or the top level into IMPORT,
+    /// which the own mode of a subject or context overrides.
+    fn may_force(&self, subject: &Subject) -> bool {
+        let is_open = |scope: Subject| self.target.mode(&scope) == IMPORT && !self.journal.holds(&scope);
+        self.source.is_part || [scope_of(subject.context()), Subject::parse("")].into_iter().any(is_open)
     }
 
     /// Returns the subjects in conflict, and drops their changes. A version is dropped, too, if a reference would mean another schema.
@@ -187,7 +215,7 @@ impl Preflight<'_> {
                 Some(target) if plan.writes.remove(key) => {
                     plan.states.remove(key);
                     plan.soft_deletes.remove(key);
-                    let message = format!("version {} refers to {target}, which is in conflict", key.number);
+                    let message = format!("version {} refers to {target}, {IN_CONFLICT}", key.number);
                     plan.conflicts.push(Finding::new("reference", &key.subject, message));
                 }
                 Some(_) => {}
@@ -226,7 +254,9 @@ impl Preflight<'_> {
         let own = self.target.own_mode(scope);
         let Some(wanted) = self.source.own_mode(scope).filter(|wanted| own != Some(wanted)) else { return Ok(false) };
         match if own == Some(IMPORT) && self.journal.holds(scope) { self.journal.old_mode(scope) } else { own } {
-            Some(found) if found != wanted => Err(format!("{wanted} on the source, {found} on the target")),
+            Some(found) if found != wanted && found != IMPORT => {
+                Err(format!("{wanted} on the source, {found} on the target"))
+            }
             _ if wanted == IMPORT && !self.may_import(scope) => {
                 Err("IMPORT on the source, and the target has versions".to_owned())
             }
@@ -250,7 +280,7 @@ impl Preflight<'_> {
             return Ok(false);
         }
         let is_known = self.journal.knows(&mark);
-        if wanted.is_none() && (*kind != SettingKind::Config || !(is_known || is_imported)) {
+        if wanted.is_none() && (*kind != SettingKind::Config || self.source.is_part || !(is_known || is_imported)) {
             return Ok(false);
         }
         let is_only_added_to =
@@ -268,7 +298,7 @@ impl Preflight<'_> {
     }
 
     fn note_writes(&mut self, plan: &ImportPlan) {
-        for key in plan.changed_versions().chain(&plan.removals) {
+        for key in plan.changed_versions().chain(&plan.removals).filter(|_| self.follows) {
             let version = self.target.versions.get(key).unwrap_or_else(|| &self.source.versions[key]);
             let may_be_deleted = plan.soft_deletes.contains(key) || plan.removals.contains(key);
             let before = self.target.versions.get(key).map(|found| found.state).unwrap_or_default();

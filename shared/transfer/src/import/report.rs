@@ -1,7 +1,9 @@
 //! The comparison at the end of an import. It uses what the target answers, and nothing that the writer remembers.
 
+use super::entry_plan;
 use super::preflight::{agrees, difference};
 use crate::api::Api;
+use crate::entries::{EntryKind, HISTORY};
 use crate::finding::Finding;
 use crate::inventory::Inventory;
 use crate::verify::{check_id, ids};
@@ -20,6 +22,7 @@ pub struct Count {
 
 /// Source and target at the end of an import.
 #[derive(Debug, Default, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Comparison {
     /// By kind, such as `versions` or `ids`.
     pub counts: BTreeMap<&'static str, Count>,
@@ -27,16 +30,20 @@ pub struct Comparison {
     pub differences: Vec<Finding>,
     /// The number of versions that this process has copied.
     pub written: usize,
+    /// The number of things that the source has and the import leaves out, by kind.
+    pub not_copied: BTreeMap<String, u64>,
 }
 
 impl Comparison {
     /// Compares the inventories, and fetches every id as a consumer does.
     pub(super) async fn of(api: &Api, source: &Inventory, target: &Inventory) -> Result<Self, Failure> {
-        let mut comparison = Self::default();
+        let mut comparison = Self { not_copied: source.left_out.clone(), ..Self::default() };
+        comparison.compare_entries(source, target);
+        comparison.differences.extend(entry_plan::missing_keks(api, source).await?);
         comparison.compare_versions(source, target);
         for subject in source.subjects() {
             let [wanted, found] = [source, target].map(|inventory| inventory.versions_of(subject).count());
-            if !comparison.count("subjects", wanted == found) {
+            if !comparison.count("subjects", wanted == found || (source.is_part && wanted < found)) {
                 comparison.differences.push(Finding::new(
                     "count",
                     subject,
@@ -49,15 +56,30 @@ impl Comparison {
                 comparison.differences.push(Finding::new(key.0.name(), &key.1, "it differs on the target"));
             }
         }
-        for finding in api
-            .workers
-            .each("fetching ids", ids(source), async |(key, version)| check_id(api, key, version).await)
-            .await?
+        for finding in
+            api.workers.each("fetching ids", ids(source), async |(key, _)| check_id(api, source, key).await).await?
         {
             comparison.count("ids", finding.is_none());
             comparison.differences.extend(finding);
         }
         Ok(comparison)
+    }
+
+    fn compare_entries(&mut self, source: &Inventory, target: &Inventory) {
+        // What the target had before keeps its own history.
+        for (key, wanted) in source.entries.iter().filter(|(key, _)| key.kind != EntryKind::History || !source.is_part)
+        {
+            let why = match entry_plan::counterpart(key, source, target) {
+                None => Some("the target lacks it"),
+                Some(found) if !entry_plan::agrees(wanted, found) => Some("it differs on the target"),
+                Some(found) if !source.is_part && wanted[HISTORY] != found[HISTORY] => {
+                    Some("it has another time or author")
+                }
+                Some(_) => None,
+            };
+            self.count(key.kind.plural(), why.is_none());
+            self.differences.extend(why.map(|why| entry_plan::finding(key, why)));
+        }
     }
 
     fn compare_versions(&mut self, source: &Inventory, target: &Inventory) {

@@ -1,14 +1,17 @@
 //! The steps of an import: read and plan, write, finish. A watch repeats the first two.
 
+use super::entry_plan::EntryPlan;
 use super::journal::{Journal, JournalFile};
 use super::preflight::{ImportPlan, Preflight};
 use super::report::Comparison;
 use super::source::{Source, Wanted};
-use super::{ImportOptions, modes, reservation, writer};
+use super::{ImportOptions, PlanSummary, id_table, modes, reservation, selection, texts, writer};
 use crate::api::Api;
+use crate::entries::EntryKind;
+use crate::finding::Finding;
 use crate::inventory::{IMPORT, Inventory, SettingKind};
-use crate::sources::{glue, server};
-use crate::version::VersionKey;
+use crate::sources::server::Reading;
+use crate::sources::{glue, server, server_entries};
 use crate::{files, soundness};
 use registrar_client::{Exit, Failure};
 use registrar_model::Subject;
@@ -19,6 +22,7 @@ pub(super) struct Round {
     wanted: Wanted,
     target: Inventory,
     pub(super) plan: ImportPlan,
+    entries: EntryPlan,
 }
 
 pub(super) struct Session<'a> {
@@ -33,6 +37,8 @@ pub(super) struct Session<'a> {
     said: BTreeSet<String>,
     /// The number of versions that this process has copied.
     written: usize,
+    /// What the target has refused in the last round.
+    refused: Vec<Finding>,
 }
 
 impl<'a> Session<'a> {
@@ -44,7 +50,7 @@ impl<'a> Session<'a> {
         journal: Journal,
     ) -> Self {
         let scopes = journal.held().into_iter().collect();
-        Self { options, api, source, file, journal, scopes, said: BTreeSet::new(), written: 0 }
+        Self { options, api, source, file, journal, scopes, said: BTreeSet::new(), written: 0, refused: Vec::new() }
     }
 
     /// Returns how many subjects wait for their old mode.
@@ -52,17 +58,33 @@ impl<'a> Session<'a> {
         self.journal.held().len()
     }
 
-    pub(super) async fn read(&mut self) -> Result<Round, Failure> {
-        let wanted = Box::pin(self.source.read(&self.options.mapping)).await?;
+    pub(super) async fn read(&mut self, with_entries: bool) -> Result<Round, Failure> {
+        let wanted = Box::pin(self.source.read(self.options, with_entries)).await?;
         self.say_once(wanted.inventory.notes.iter().cloned());
         self.scopes.extend(wanted.inventory.scopes());
-        let mut round = Round { wanted, target: Inventory::default(), plan: ImportPlan::default() };
+        let mut round =
+            Round { wanted, target: Inventory::default(), plan: ImportPlan::default(), entries: EntryPlan::default() };
         self.plan(&mut round).await?;
         Ok(round)
     }
 
-    async fn plan(&mut self, Round { wanted, target, plan }: &mut Round) -> Result<(), Failure> {
-        *target = server::read(&self.api, &self.scopes).await?;
+    async fn read_target(&self, source: &Inventory) -> Result<Inventory, Failure> {
+        let (api, complete) = (&self.api, self.options.complete);
+        let access = if complete { server_entries::read_access(api).await? } else { Vec::new() };
+        let reading = Reading { with_history: complete, like: Some(source) };
+        let mut target = Box::pin(server::read_without(api, &self.scopes, &|_| false, reading)).await?;
+        Box::pin(server_entries::read_target(api, &mut target, source, complete)).await?;
+        target.entries.extend(access);
+        texts::canonicalize_foreign(&mut target);
+        Ok(target)
+    }
+
+    async fn plan(&mut self, Round { wanted, target, plan, entries }: &mut Round) -> Result<(), Failure> {
+        *target = self.read_target(&wanted.inventory).await?;
+        if target.catalog.is_none() {
+            wanted.give_up_verbatim_texts();
+        }
+        selection::keep_states(&mut wanted.inventory, &wanted.referred, target);
         if wanted.uuids.is_some() {
             glue::assign_ids(&mut wanted.inventory, target, reservation::range(&self.api).await?.first().get());
         }
@@ -77,7 +99,27 @@ impl<'a> Session<'a> {
         {
             *plan = preflight(false);
         }
+        *entries = EntryPlan::new(source, target, follows);
+        plan.conflicts.append(&mut entries.conflicts);
+        plan.conflicts.sort();
         Ok(())
+    }
+
+    /// Refuses a target that has no IMPORT mode, unless nothing needs it.
+    pub(super) async fn check_target(&self, Round { target, plan, .. }: &Round) -> Result<(), Failure> {
+        let needs_import = !plan.switches.is_empty() || plan.is_blocked();
+        if needs_import && target.catalog.is_none() { modes::check_support(&self.api).await } else { Ok(()) }
+    }
+
+    pub(super) fn summary(&mut self, Round { wanted, plan, entries, .. }: Round) -> PlanSummary {
+        self.say_once(wanted.inventory.not_copied());
+        PlanSummary {
+            versions: plan.writes.len() + plan.undeletes.len(),
+            deletes: plan.soft_deletes.len() + plan.removals.len(),
+            settings: plan.settings.len() + plan.modes.len() + entries.len(),
+            not_copied: wanted.inventory.left_out,
+            conflicts: plan.conflicts,
+        }
     }
 
     /// Refuses a watch while source and target can give out the same id.
@@ -98,12 +140,19 @@ impl<'a> Session<'a> {
             writer::remove(&self.api, &round.plan, &round.target).await?;
             self.plan(round).await?;
         }
+        if self.options.watch.is_none() {
+            modes::widen(&self.api, &mut round.plan, &round.target).await?;
+        }
         for subject in &round.plan.switches {
             self.journal.hold(subject, round.target.own_mode(subject));
         }
         self.file.save(&self.journal)?;
-        Box::pin(writer::write(&self.api, &round.plan, &round.wanted.inventory)).await?;
-        self.written += round.plan.writes.len();
+        // A consumer that finds a schema must find its DEK, and an alias of the settings would lead a DEK elsewhere.
+        let source = &round.wanted.inventory;
+        self.refused = Box::pin(round.entries.write(&self.api, source, &[EntryKind::Kek, EntryKind::Dek])).await?;
+        let refused = Box::pin(writer::write(&self.api, &round.plan, source)).await?;
+        self.written += round.plan.writes.len() - refused.len();
+        self.refused.extend(refused);
         if self.options.watch.is_some() { self.end_round(round).await } else { Ok(()) }
     }
 
@@ -118,7 +167,9 @@ impl<'a> Session<'a> {
         self.say_once(
             (closed > 0).then(|| format!("{closed} subjects are not in IMPORT; their new versions will be conflicts")),
         );
-        self.say_once(round.plan.conflicts.iter().map(|conflict| format!("not copied: {conflict}")));
+        let lines: Vec<_> =
+            round.plan.conflicts.iter().chain(&self.refused).map(|one| format!("not copied: {one}")).collect();
+        self.say_once(lines);
         self.write_id_table(&round.wanted, &round.target)
     }
 
@@ -130,58 +181,71 @@ impl<'a> Session<'a> {
         open.extend(plan.settings.iter().map(|key| &key.1).chain(plan.conflicts.iter().map(|one| &one.subject)));
         open.extend(round.wanted.inventory.settings_of(SettingKind::Mode).map(|(scope, _)| scope));
         let mut finished = self.journal.held();
-        finished.retain(|subject| !open.contains(subject) || !target.has_versions(subject));
+        open.retain(|subject| target.has_versions(subject));
+        let is_open = |scope: &Subject| {
+            open.contains(scope) || (scope.is_context() && open.iter().any(|one| one.context() == scope.context()))
+        };
+        finished.retain(|scope| !is_open(scope));
         modes::release(&self.api, &mut self.journal, &finished).await?;
         Ok(if self.held() == 0 { self.file.remove() } else { self.file.save(&self.journal) }?)
     }
 
     /// Sets the final modes, and compares.
-    pub(super) async fn finish(&mut self, Round { wanted, target, plan }: Round) -> Result<Comparison, Failure> {
+    pub(super) async fn finish(
+        &mut self,
+        Round { wanted, target, plan, entries }: Round,
+    ) -> Result<Comparison, Failure> {
         let (api, source) = (&self.api, &wanted.inventory);
         self.journal.placeholders.extend(reservation::placeholders(source));
         self.file.save(&self.journal)?;
         reservation::raise_counters(api, source, &target).await?;
+        // These wait for the end of a watch, since the source may remove them. A read-only mode would refuse them.
+        let mut refused = Box::pin(entries.write(api, source, &[EntryKind::Draft, EntryKind::Rule])).await?;
+        // A context that stands for its subjects must stay in IMPORT until they have their own modes.
         let final_modes = plan.modes.iter().filter_map(|scope| Some((scope, source.own_mode(scope)?)));
+        let (of_contexts, of_subjects): (Vec<_>, Vec<_>) = final_modes.partition(|(scope, _)| scope.is_context());
         let set = async |(scope, mode)| {
-            let is_switch = mode == IMPORT && target.mode(scope) != IMPORT && !plan.switches.contains(scope);
-            if is_switch { modes::switch(api, scope).await } else { modes::set(api, scope, mode).await }
+            let is_switch =
+                mode == IMPORT && target.mode(scope) != IMPORT && !plan.opens(scope) && !plan.forced.contains(scope);
+            if is_switch && target.has_versions(scope) {
+                modes::force(api, scope).await
+            } else if is_switch {
+                modes::switch(api, scope).await
+            } else {
+                modes::set(api, scope, mode).await
+            }
         };
-        api.workers.each("setting modes", final_modes, set).await?;
+        api.workers.in_waves("setting modes", vec![of_subjects, of_contexts], set).await?;
         let (staying, leaving): (Vec<_>, _) =
             self.journal.held().into_iter().partition(|one| source.own_mode(one) == Some(IMPORT));
         modes::release(api, &mut self.journal, &leaving).await?;
         self.journal.release(&staying);
         self.file.remove()?;
+        // The policy comes last, since it may change the rights of this caller.
+        refused.extend(Box::pin(entries.write(api, source, &[EntryKind::Key, EntryKind::Policy])).await?);
 
-        let target = server::read(api, &self.scopes).await?;
+        drop(target);
+        let target = self.read_target(source).await?;
         self.write_id_table(&wanted, &target)?;
+        self.say_once(source.not_copied());
         let is_left = |one: &&Subject| target.own_mode(one) == Some(IMPORT) && source.own_mode(one) != Some(IMPORT);
         for subject in source.subjects().into_iter().filter(is_left) {
             (self.options.note)(&format!("{subject} was in IMPORT before this import, and stays so"));
         }
-        let mut comparison = Comparison::of(api, source, &target).await?;
+        let mut comparison = Comparison::of(&self.api, source, &target).await?;
         comparison.written = self.written;
-        comparison.differences.extend(plan.conflicts);
+        comparison.differences.extend(plan.conflicts.into_iter().chain(refused).chain(self.refused.drain(..)));
         comparison.differences.sort();
         comparison.differences.dedup();
         Ok(comparison)
     }
 
-    /// Writes a row for each version of Glue that the target has.
-    fn write_id_table(&self, wanted: &Wanted, target: &Inventory) -> Result<(), Failure> {
+    fn write_id_table(&mut self, wanted: &Wanted, target: &Inventory) -> Result<(), Failure> {
         let (Some(path), Some(uuids)) = (&self.source.id_table, &wanted.uuids) else { return Ok(()) };
-        let mapping = &self.options.mapping;
-        let rows = uuids.iter().filter(|(key, _)| !mapping.skips(&key.subject)).filter_map(|(key, uuid)| {
-            let key = VersionKey { subject: mapping.subject(&key.subject), number: key.number };
-            let (found, subject) = (target.versions.get(&key)?, key.subject.to_string().replace('"', "\"\""));
-            wanted
-                .inventory
-                .versions
-                .get(&key)?
-                .is_same_schema(found)
-                .then(|| format!("{uuid},{},\"{subject}\",{}\n", found.id, key.number))
-        });
-        Ok(files::replace(path, &format!("uuid,id,subject,version\n{}", rows.collect::<String>()))?)
+        let (table, notes) = id_table::rows(uuids, &self.options.mapping, &wanted.inventory, target);
+        files::replace(path, &table)?;
+        self.say_once(notes);
+        Ok(())
     }
 
     fn say_once(&mut self, notes: impl IntoIterator<Item = String>) {

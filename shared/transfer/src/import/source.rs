@@ -1,14 +1,16 @@
 //! The source of an import, read and put into the form that the target stores.
 
-use super::mapping::Mapping;
+use super::texts::{self, Texts};
+use super::{ImportOptions, selection};
 use crate::api::Api;
+use crate::entries::{EntryKind, HISTORY};
 use crate::files::{self, at};
 use crate::finding::Finding;
 use crate::inventory::{IMPORT, Inventory, SettingKind, shown};
-use crate::soundness::canonical_text;
 use crate::sources::folder::{self, FolderIds};
 use crate::sources::glue::{self, Uuids};
-use crate::sources::{bundle, server, topic_dump};
+use crate::sources::server::Reading;
+use crate::sources::{bundle, server, server_entries, topic_dump};
 use crate::workers::Workers;
 use registrar_client::{AwsReader, Failure};
 use registrar_model::Subject;
@@ -22,13 +24,21 @@ pub struct Origin(Kind);
 enum Kind {
     /// With the scopes that are read even if no list has them.
     Server(Api, BTreeSet<Subject>),
-    File(PathBuf, Inventory),
+    /// It is read once, so the import takes the inventory.
+    File(PathBuf, Box<Inventory>, Author),
     Glue {
         registry: String,
         suffix: String,
         reader: Box<AwsReader>,
         workers: Workers,
     },
+}
+
+/// Who has written the texts of a source.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Author {
+    Registry,
+    Person,
 }
 
 impl Origin {
@@ -39,17 +49,25 @@ impl Origin {
 
     /// The records of a `_schemas` topic.
     pub fn topic_dump(path: &Path) -> Result<Self, Failure> {
-        Ok(Self(Kind::File(path.into(), topic_dump::read(&files::read(path)?).map_err(at(path))?)))
+        Ok(Self(Kind::File(
+            path.into(),
+            topic_dump::read(&files::read_or_stdin(path)?).map_err(at(path))?.into(),
+            Author::Registry,
+        )))
     }
 
     /// A bundle of an export. With the PEM file of a public key, it must be signed by that key.
     pub fn bundle(path: &Path, public_key: Option<&Path>) -> Result<Self, Failure> {
-        Ok(Self(Kind::File(path.into(), bundle::read(&files::read(path)?, public_key).map_err(at(path))?)))
+        Ok(Self(Kind::File(
+            path.into(),
+            bundle::read(&files::read_or_stdin(path)?, public_key).map_err(at(path))?.into(),
+            Author::Registry,
+        )))
     }
 
     /// A folder of an export.
     pub fn folder(path: &Path) -> Result<Self, Failure> {
-        Ok(Self(Kind::File(path.into(), folder::read(path, FolderIds::Required)?)))
+        Ok(Self(Kind::File(path.into(), folder::read(path, FolderIds::Required)?.into(), Author::Person)))
     }
 
     /// A registry of AWS Glue. A subject is the name of a schema, followed by `suffix`.
@@ -75,67 +93,97 @@ pub(super) struct Wanted {
     pub(super) faults: Vec<Finding>,
     /// `None` if the source has ids. The keys have the source's names.
     pub(super) uuids: Option<Uuids>,
+    /// The subjects that `--only` has not chosen, but that chosen ones refer to.
+    pub(super) referred: BTreeSet<Subject>,
+    texts: Texts,
+}
+
+impl Wanted {
+    /// Gives all texts their canonical form, for a target that can store no other.
+    pub(super) fn give_up_verbatim_texts(&mut self) {
+        if !self.inventory.verbatim.is_empty() {
+            self.faults.extend(Texts { may_be_verbatim: false, ..self.texts }.settle(&mut self.inventory));
+            self.faults.sort();
+            self.faults.dedup();
+        }
+    }
 }
 
 impl Source {
     pub(super) fn name(&self) -> String {
         match &self.origin.0 {
             Kind::Server(api, _) => api.name.clone(),
-            Kind::File(path, _) => path.display().to_string(),
+            Kind::File(path, ..) => path.display().to_string(),
             Kind::Glue { registry, suffix, .. } if suffix.is_empty() => format!("Glue {registry}"),
             Kind::Glue { registry, suffix, .. } => format!("Glue {registry} with the suffix {suffix}"),
         }
     }
 
-    pub(super) async fn read(&mut self, mapping: &Mapping) -> Result<Wanted, Failure> {
-        let (inventory, uuids) = match &mut self.origin.0 {
+    /// A watch reads KEKs, DEKs, drafts and rules only in its first and last round, `with_entries`.
+    pub(super) async fn read(&mut self, options: &ImportOptions, with_entries: bool) -> Result<Wanted, Failure> {
+        let ImportOptions { mapping, complete, only, .. } = options;
+        let (mut inventory, uuids, author) = match &mut self.origin.0 {
             Kind::Server(api, also) => {
-                let inventory = server::read_without(api, also, &|subject| mapping.skips(subject)).await?;
+                let inventory = Box::pin(read_server(api, also, options, with_entries)).await?;
                 // A list that changes between its pages can miss a subject, which a watch must not take for a delete.
                 also.extend(inventory.scopes());
-                (inventory, None)
+                (inventory, None, Author::Registry)
             }
-            Kind::File(_, inventory) => (inventory.clone(), None),
-            Kind::Glue { registry, suffix, reader, workers } => glue::read(reader, registry, suffix, *workers)
-                .await
-                .map(|(inventory, uuids)| (inventory, Some(uuids)))?,
+            Kind::File(_, inventory, author) => (std::mem::take(&mut **inventory), None, *author),
+            Kind::Glue { registry, suffix, reader, workers } => {
+                let (inventory, uuids) = glue::read(reader, registry, suffix, *workers).await?;
+                (inventory, Some(uuids), Author::Person)
+            }
         };
+        if !complete {
+            drop_privileged(&mut inventory);
+        } else if !inventory.is_complete() {
+            return Err(
+                format!("{} has no keys, policy and authors; `export --complete` includes them", self.name()).into()
+            );
+        }
+        mapping.note_skips(&mut inventory);
+        let sorts_keys = author == Author::Registry && texts::sorts_keys(&inventory);
+        let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
         let mut inventory = mapping.apply(inventory)?;
         drop_wide_import_modes(&mut inventory);
-        let faults = self.canonicalize(&mut inventory);
-        Ok(Wanted { inventory, faults, uuids })
-    }
-
-    fn canonicalize(&self, inventory: &mut Inventory) -> Vec<Finding> {
-        let texts: Vec<_> = inventory.versions.keys().map(|key| canonical_text(inventory, key)).collect();
-        let mut faults = Vec::new();
-        for ((key, version), text) in inventory.versions.iter_mut().zip(texts) {
-            match text {
-                Err(fault) => faults.push(fault),
-                Ok(text) if text == version.content.schema => {}
-                Ok(text) => {
-                    version.content.schema = text;
-                    if version.guid.is_none() {
-                        inventory
-                            .notes
-                            .insert("some texts are stored in their canonical form, and compared in it".to_owned());
-                    }
-                }
-            }
-            match version.content.guid() {
-                Err(why) => faults.push(Finding::new("text", &key.subject, format!("version {}: {why}", key.number))),
-                Ok(guid) => {
-                    if let Some(old) =
-                        version.guid.replace(guid.clone()).filter(|old| *old != guid && !self.accepts_new_guids)
-                    {
-                        let why =
-                            format!("version {} would get guid {guid} for {old}; see --accept-new-guids", key.number);
-                        faults.push(Finding::new("guid", &key.subject, why));
-                    }
-                }
-            }
+        if sorts_keys {
+            texts::normalize_json_subjects(&mut inventory, mapping)?;
         }
-        faults
+        let may_be_normalized = author == Author::Registry && !sorts_keys;
+        let texts = Texts { accepts_new_guids: self.accepts_new_guids, may_be_verbatim: true, may_be_normalized };
+        let faults = texts.settle(&mut inventory);
+        let referred = referred.iter().map(|subject| mapping.subject(subject)).collect();
+        Ok(Wanted { inventory, faults, uuids, referred, texts })
+    }
+}
+
+async fn read_server(
+    api: &Api,
+    also: &BTreeSet<Subject>,
+    ImportOptions { mapping, complete, .. }: &ImportOptions,
+    with_entries: bool,
+) -> Result<Inventory, Failure> {
+    let access = if *complete { server_entries::read_access(api).await? } else { Vec::new() };
+    let (skips, reading) =
+        (|subject: &Subject| mapping.skips(subject), Reading { with_history: *complete, like: None });
+    let mut inventory = server::read_without(api, also, &skips, reading).await?;
+    if with_entries {
+        server_entries::read_source(api, &mut inventory, &skips, *complete).await?;
+    }
+    inventory.entries.extend(access);
+    Ok(inventory)
+}
+
+/// Leaves out what a complete bundle has beyond an ordinary one.
+fn drop_privileged(inventory: &mut Inventory) {
+    let dropped: Vec<EntryKind> =
+        inventory.entries.extract_if(.., |key, _| key.kind.is_privileged()).map(|(key, _)| key.kind).collect();
+    for kind in dropped {
+        inventory.leave_out(&format!("{} (see --complete)", kind.plural()), 1);
+    }
+    for entry in inventory.entries.values_mut().filter_map(Value::as_object_mut) {
+        entry.remove(HISTORY);
     }
 }
 

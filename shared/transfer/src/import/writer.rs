@@ -2,14 +2,17 @@
 
 use super::modes;
 use super::preflight::ImportPlan;
-use crate::api::{Api, soft_delete};
+use crate::api::{Api, is_odd_schema, soft_delete};
 use crate::config;
+use crate::entries::{EntryKey, members};
+use crate::finding::Finding;
 use crate::inventory::{Inventory, SettingKey, SettingKind, shown};
 use crate::order::waves;
 use crate::version::VersionKey;
 use registrar_client::calls::{self, Setting};
-use registrar_client::{Failure, Transport};
+use registrar_client::{Call, Failure, Transport};
 use registrar_model::Subject;
+use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -30,21 +33,23 @@ pub(super) async fn can_undelete(api: &Api, key: &VersionKey) -> Result<bool, Fa
     Ok(api.find_if_supported(calls::state(shown(&key.subject), key.number).flag("deleted", true)).await?.is_some())
 }
 
-/// Writes versions and settings.
+/// Writes versions and settings. Returns the versions that the target refuses for their text, which do not stop the others.
 ///
 /// Soft deletes follow all versions, because a new version drops a soft-deleted one with its id (rest-api.md §6.1 C15). But a
 /// version with a live referrer can only be deleted before that referrer is written. Settings come last: an alias hides its subject.
 /// A state follows its version at once, since only a live version takes one.
-pub(super) async fn write(api: &Api, plan: &ImportPlan, source: &Inventory) -> Result<(), Failure> {
-    api.workers.each("switching", &plan.switches, async |subject| modes::switch(api, subject).await).await?;
+pub(super) async fn write(api: &Api, plan: &ImportPlan, source: &Inventory) -> Result<Vec<Finding>, Failure> {
+    api.workers.each("switching", &plan.switches, async |scope| modes::open(api, plan, scope).await).await?;
     let live = source.versions.iter().filter(|(_, version)| !version.deleted);
     let early: BTreeSet<_> = live
         .flat_map(|(key, version)| version.content.targets(key))
         .filter(|key| plan.soft_deletes.contains(key))
         .collect();
     let copy = async |key: &VersionKey| {
-        if plan.writes.contains(key) {
-            write_version(api, plan, source, key).await?;
+        if plan.writes.contains(key)
+            && let Some(why) = write_version(api, plan, source, key).await?
+        {
+            return Ok(Some(Finding::new("text", &key.subject, format!("version {}: {why}", key.number))));
         }
         if plan.undeletes.contains(key) {
             api.change(calls::undelete(shown(&key.subject), key.number)).await?;
@@ -52,21 +57,45 @@ pub(super) async fn write(api: &Api, plan: &ImportPlan, source: &Inventory) -> R
         if plan.states.contains(key) {
             // A target without states answers 404. The comparison at the end then names the difference.
             let state = source.versions[key].state.name();
-            api.change_if_present(calls::set_state(shown(&key.subject), key.number, state)).await?;
+            let since = history(source, key).and_then(|history| history.get("since"));
+            let call = match since {
+                Some(since) => restore("state", key, Some(&json!({ "ts": since })), &json!({ "state": state })),
+                None => calls::set_state(shown(&key.subject), key.number, state).read_as(),
+            };
+            api.change_if_present(call).await?;
         }
-        if early.contains(key) { api.change_if_present(soft_delete(key)).await } else { Ok(()) }
+        if early.contains(key) {
+            write_deletion(api, source, key).await?;
+        }
+        Ok(None)
     };
     let waves = waves(source);
     let is_copied =
         |key: &VersionKey| [&plan.writes, &plan.undeletes, &plan.states, &early].iter().any(|keys| keys.contains(key));
-    api.workers.in_waves("copying", only(waves.iter(), is_copied), copy).await?;
+    let refused = api.workers.in_waves("copying", only(waves.iter(), is_copied), copy).await?;
     let late = only(waves.iter().rev(), |key| plan.soft_deletes.contains(key) && !early.contains(key));
-    api.workers.in_waves("soft-deleting", late, async |key| api.change_if_present(soft_delete(key)).await).await?;
+    api.workers.in_waves("soft-deleting", late, async |key| write_deletion(api, source, key).await).await?;
     let by_kind = plan.settings.chunk_by(|left, right| left.0 == right.0).map(|keys| keys.iter().collect()).collect();
-    api.workers
-        .in_waves("configuring", by_kind, async |key| write_setting(api, key, source.settings.get(key)).await)
-        .await
-        .map(drop)
+    api.workers.in_waves("configuring", by_kind, async |key| write_setting(api, key, source).await).await?;
+    Ok(refused.into_iter().flatten().collect())
+}
+
+fn history<'a>(source: &'a Inventory, key: &VersionKey) -> Option<&'a Value> {
+    if source.entries.is_empty() { None } else { source.entries.get(&EntryKey::history_of_version(key)) }
+}
+
+fn restore(part: &str, key: &VersionKey, history: Option<&Value>, value: &Value) -> Call<IgnoredAny> {
+    let history = history.map(|history| members(history, &["ts", "createdBy"]));
+    calls::restore(
+        json!({ "part": part, "subject": shown(&key.subject), "number": key.number, "history": history, "value": value }),
+    )
+}
+
+async fn write_deletion(api: &Api, source: &Inventory, key: &VersionKey) -> Result<(), Failure> {
+    match history(source, key) {
+        Some(history) => api.change_if_present(restore("deletion", key, Some(history), &Value::Null)).await,
+        None => api.change_if_present(soft_delete(key)).await,
+    }
 }
 
 fn only<'a>(
@@ -76,26 +105,44 @@ fn only<'a>(
     waves.map(|wave| wave.iter().copied().filter(|key| wanted(key)).collect()).collect()
 }
 
-async fn write_version(api: &Api, plan: &ImportPlan, source: &Inventory, key: &VersionKey) -> Result<(), Failure> {
+/// Returns the reason if the target refuses the text.
+async fn write_version(
+    api: &Api,
+    plan: &ImportPlan,
+    source: &Inventory,
+    key: &VersionKey,
+) -> Result<Option<String>, Failure> {
     let version = &source.versions[key];
     // IMPORT writes over a version, and this subject has been open to other importers since the target was read.
-    if !plan.switches.contains(&key.subject)
-        && api.version(key).await?.is_some_and(|found| found.stored.id != version.id)
-    {
+    if !plan.opens(&key.subject) && api.version(key).await?.is_some_and(|found| found.stored.id != version.id) {
         return Err(api.fault(&format!("another writer has registered {key}")));
     }
     let mut body = json!(version.content);
     (body["id"], body["version"]) = (version.id.into(), key.number.into());
-    let id = api.call(calls::register(shown(&key.subject), body).whole()).await?.typed.id;
+    let history = history(source, key);
+    if history.is_some() || source.verbatim.contains(key) {
+        return api.attempt(restore("version", key, history, &body), is_odd_schema).await;
+    }
+    let call = calls::register(shown(&key.subject), body).read_as::<Registered>();
+    let answer = api.respond(&call).await?;
+    if !answer.status().is_success() && is_odd_schema(&answer) {
+        return Ok(Some(api.refused(&call.method, &call.path, &answer).message));
+    }
+    let Registered { id } = api.read(&call, &answer)?;
     if id != version.id {
         return Err(api.fault(&format!("{key} got id {id} instead of {}", version.id)));
     }
-    Ok(())
+    Ok(None)
+}
+
+#[derive(serde::Deserialize)]
+struct Registered {
+    id: u32,
 }
 
 /// Modes are written elsewhere, and of the other settings a plan removes only configurations.
-async fn write_setting(api: &Api, (kind, scope): &SettingKey, value: Option<&Value>) -> Result<(), Failure> {
-    match (kind, value) {
+async fn write_setting(api: &Api, (kind, scope): &SettingKey, source: &Inventory) -> Result<(), Failure> {
+    match (kind, source.setting(*kind, scope)) {
         (_, None) => api.change_if_present(calls::reset(Setting::Config, scope)).await,
         (SettingKind::Context, Some(record)) => {
             let body = json!({ "name": scope.context().as_str(), "description": record["description"] });
@@ -104,20 +151,24 @@ async fn write_setting(api: &Api, (kind, scope): &SettingKey, value: Option<&Val
                 api.list(calls::contexts()).await?.is_some_and(|names| names.iter().any(|name| body["name"] == *name));
             if exists && body["description"].is_null() { Ok(()) } else { api.change(calls::create_context(body)).await }
         }
-        (_, Some(Value::Array(associations))) => associate(api, scope, associations).await,
+        (_, Some(Value::Array(associations))) => associate(api, scope, associations, source).await,
         (_, Some(config)) => api.change(calls::set(Setting::Config, scope, config::request(config))).await,
     }
 }
 
 /// Uses the call that creates: unlike an upsert, it never changes an association of the target.
-async fn associate(api: &Api, subject: &Subject, associations: &[Value]) -> Result<(), Failure> {
+async fn associate(api: &Api, subject: &Subject, associations: &[Value], source: &Inventory) -> Result<(), Failure> {
     for one in associations {
         let mut body: Value = ["resourceId", "resourceName", "resourceNamespace", "resourceType"]
             .into_iter()
             .map(|name| (name, one[name].clone()))
             .collect();
         body["associations"] = json!([{ "subject": subject.to_string(), "associationType": one["associationType"], "lifecycle": one["lifecycle"] }]);
-        api.change(calls::associate(body)).await?;
+        let call = match source.entries.get(&EntryKey::history_of_association(subject, one)) {
+            Some(history) => calls::restore(json!({ "part": "association", "history": history, "value": body })),
+            None => calls::associate(body),
+        };
+        api.change(call).await?;
     }
     Ok(())
 }

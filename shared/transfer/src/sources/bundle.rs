@@ -1,6 +1,7 @@
 //! An inventory as one file of JSON Lines. `docs/guides/export.md` has the format.
 
 use super::signature::{self, SigningKey};
+use crate::entries::{self, EntryKey, EntryKind};
 use crate::files::checksum;
 use crate::inventory::{Inventory, SettingKind, scope_of, shown};
 use crate::version::NamedVersion;
@@ -10,6 +11,8 @@ use serde_json::{Value, json};
 use std::path::Path;
 
 const HEADER: &str = r#"{"format":"registrar-bundle","version":1}"#;
+/// Version 2 adds the records of the type `entry`. A bundle without them has version 1, which every release reads.
+const HEADER_WITH_ENTRIES: &str = r#"{"format":"registrar-bundle","version":2}"#;
 const BEFORE_CHECKSUM: &str = r#"{"sha256":""#;
 const BEFORE_RECORD: &str = r#"","record":"#;
 
@@ -19,6 +22,7 @@ enum Record {
     Version(Box<NamedVersion>),
     Setting { kind: SettingKind, scope: String, value: Value },
     HighestId { scope: String, id: u32 },
+    Entry { kind: EntryKind, scope: String, name: String, value: Value },
 }
 
 #[derive(Serialize, Deserialize)]
@@ -44,8 +48,15 @@ pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
     });
     let ids =
         inventory.highest_ids.iter().map(|(context, &id)| Record::HighestId { scope: shown(&scope_of(context)), id });
-    let (mut text, mut records) = (format!("{HEADER}\n"), 0);
-    for record in versions.chain(settings).chain(ids) {
+    let entries = inventory.entries.iter().map(|(key, value)| Record::Entry {
+        kind: key.kind,
+        scope: shown(&key.scope),
+        name: key.name.clone(),
+        value: value.clone(),
+    });
+    let header = if inventory.entries.is_empty() { HEADER } else { HEADER_WITH_ENTRIES };
+    let (mut text, mut records) = (format!("{header}\n"), 0);
+    for record in versions.chain(settings).chain(ids).chain(entries) {
         let record = json!(record).to_string();
         text.extend([BEFORE_CHECKSUM, &checksum(&record), BEFORE_RECORD, &record, "}\n"]);
         records += 1;
@@ -56,8 +67,8 @@ pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
 
 /// Reads a bundle. With a public key it must be signed by that key.
 pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, String> {
-    if text.lines().next() != Some(HEADER) {
-        return Err(format!("line 1 is not {HEADER}"));
+    if !matches!(text.lines().next(), Some(HEADER | HEADER_WITH_ENTRIES)) {
+        return Err(format!("line 1 is neither {HEADER} nor {HEADER_WITH_ENTRIES}"));
     }
     let (body, last) = text.split_at(text.trim_end().rfind('\n').map_or(0, |end| end + 1));
     let trailer: Trailer = serde_json::from_str(last).map_err(|_| "the bundle is cut off: its last line is missing")?;
@@ -88,6 +99,10 @@ fn add(inventory: &mut Inventory, line: &str) -> Result<(), String> {
         }
         Record::Setting { kind, scope, value } => inventory.set(kind, Subject::parse(&scope), value)?,
         Record::HighestId { scope, id } => inventory.raise(Subject::parse(&scope).context(), id),
+        Record::Entry { kind, scope, name, value } => {
+            let key = EntryKey::new(kind, &Subject::parse(&scope), name);
+            inventory.entries.insert(key.clone(), entries::checked(&key, value)?);
+        }
     }
     Ok(())
 }

@@ -1,6 +1,7 @@
 //! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/guides/ci.md` has the format.
 
 use crate::config;
+use crate::entries::{self, EntryKey, EntryKind};
 use crate::files::{self, at, checksum};
 use crate::inventory::{Inventory, SettingKind, scope_of, shown};
 use crate::version::{Content, StoredReference, StoredState, StoredVersion, VersionKey};
@@ -27,6 +28,8 @@ struct Manifest {
     settings: BTreeMap<SettingKind, Value>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     versions: BTreeMap<u32, VersionDetails>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    entries: BTreeMap<EntryKind, BTreeMap<String, Value>>,
 }
 
 #[derive(Default, Serialize, Deserialize)]
@@ -58,6 +61,7 @@ pub(crate) enum FolderIds {
 pub(crate) fn write(inventory: &Inventory, root: &Path, replaces: bool) -> Result<(), String> {
     let mut scopes = inventory.scopes();
     scopes.extend(inventory.highest_ids.keys().map(scope_of));
+    scopes.extend(inventory.entries.keys().map(|key| key.scope.clone()));
     let mut folders = BTreeMap::new();
     for scope in &scopes {
         folders.insert(root.join(folder_name(scope)), files_of(inventory, scope)?);
@@ -104,8 +108,11 @@ fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, Strin
         subject: Some(shown(scope)),
         highest_id: inventory.highest_ids.get(scope.context()).copied().filter(|_| scope.is_context()),
         settings: kinds.into_iter().filter_map(|kind| Some((kind, inventory.setting(kind, scope)?.clone()))).collect(),
-        versions: BTreeMap::new(),
+        ..Manifest::default()
     };
+    for (key, value) in inventory.entries.iter().filter(|(key, _)| key.scope == *scope) {
+        manifest.entries.entry(key.kind).or_default().insert(key.name.clone(), value.clone());
+    }
     let mut texts = Vec::new();
     for (key, version) in inventory.versions_of(scope) {
         let StoredVersion { id, guid, deleted, state, content } = version.clone();
@@ -113,7 +120,10 @@ fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, Strin
         let known = EXTENSIONS.into_iter().find(|(name, _)| *name == schema_type);
         let (_, extension) = known.ok_or_else(|| format!("{key} has the unknown type {schema_type}"))?;
         let is_json = serde_json::from_str::<serde::de::IgnoredAny>(&schema).is_ok();
-        texts.push((format!("v{}.{extension}", key.number), if is_json { indented(&schema) } else { schema }));
+        texts.push((
+            format!("v{}.{extension}", key.number),
+            if is_json { indented(&schema) } else { schema.to_string() },
+        ));
         manifest
             .versions
             .insert(key.number, VersionDetails { id: Some(id), guid, deleted, state, references, metadata, rule_set });
@@ -161,13 +171,19 @@ fn read_manifest(path: &Path) -> Result<Manifest, String> {
 
 fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Result<Subject, String> {
     let path = folder.join(MANIFEST);
-    let Manifest { subject, highest_id, settings, mut versions } = read_manifest(&path)?;
+    let Manifest { subject, highest_id, settings, mut versions, entries: listed } = read_manifest(&path)?;
     let scope =
         Subject::parse(&subject.unwrap_or_else(|| folder.file_name().unwrap_or_default().display().to_string()));
     if let Some(id) = highest_id {
         inventory.raise(scope.context(), id);
     }
     settings.into_iter().try_for_each(|(kind, value)| inventory.set(kind, scope.clone(), value)).map_err(at(&path))?;
+    for (kind, name, value) in
+        listed.into_iter().flat_map(|(kind, all)| all.into_iter().map(move |one| (kind, one.0, one.1)))
+    {
+        let key = EntryKey::new(kind, &scope, name);
+        inventory.entries.insert(key.clone(), entries::checked(&key, value).map_err(at(&path))?);
+    }
     for file in entries(folder)?.iter().filter(|file| **file != path) {
         if file.is_dir() {
             return Err(at(file)("the folder of a subject has no folders"));
@@ -183,8 +199,13 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
         let id = id
             .or((ids == FolderIds::Unused).then_some(0))
             .ok_or_else(|| at(&path)(format!("version {number} has no id")))?;
-        let content =
-            Content { schema_type: schema_type.to_owned(), references, metadata, rule_set, schema: files::read(file)? };
+        let content = Content {
+            schema_type: schema_type.to_owned(),
+            references,
+            metadata,
+            rule_set,
+            schema: files::read(file)?.into(),
+        };
         let version = StoredVersion { id, guid, deleted, state, content };
         if inventory.insert(VersionKey::new(&scope, number), version).is_some() {
             return Err(at(file)("another file has this version"));

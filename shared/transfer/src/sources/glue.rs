@@ -23,6 +23,7 @@ pub(crate) async fn read(
     let read = async |entry: Value| read_schema(glue, registry, member(&entry, "SchemaName")?, suffix).await;
     let (mut inventory, mut uuids) = (Inventory::default(), Uuids::new());
     for (part, named) in workers.each("reading", schemas, read).await? {
+        part.left_out.iter().for_each(|(what, &count)| inventory.leave_out(what, count));
         inventory.versions.extend(part.versions);
         inventory.settings.extend(part.settings);
         inventory.notes.extend(part.notes);
@@ -48,6 +49,7 @@ async fn read_schema(
             if let Some(first) =
                 schema["SchemaCheckpoint"].as_u64().filter(|&first| first > 1 && level.ends_with("_ALL"))
             {
+                part.leave_out("checkpoints", 1);
                 part.notes.insert(format!(
                     "{subject}: Glue compares new versions only with those from {first} on, and registrar with all of them"
                 ));
@@ -58,6 +60,7 @@ async fn read_schema(
         let key = VersionKey::new(&subject, member(&entry, "VersionNumber")?);
         if entry["Status"] != "AVAILABLE" {
             part.notes.insert(format!("{key} is left out: its status is {}", entry["Status"]));
+            part.leave_out("versions that are not AVAILABLE", 1);
             continue;
         }
         let uuid: String = member(&entry, "SchemaVersionId")?;

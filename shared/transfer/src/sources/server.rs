@@ -3,8 +3,10 @@
 //! The lists of subjects and of their versions say what exists, since every registry has them. `GET /schemas` only saves
 //! calls, and shows what an alias hides: a registry may lack it, or leave versions out of it.
 
+use super::catalog::Catalog;
 use crate::api::{Api, all_versions, by_id, live_versions};
-use crate::inventory::{Inventory, LEVEL, SettingKind, scope_of, shown};
+use crate::entries::{EntryKey, members};
+use crate::inventory::{Inventory, LEVEL, SettingKey, SettingKind, scope_of, shown};
 use crate::version::{NamedVersion, StoredVersion, VersionKey};
 use registrar_client::calls::{self, Setting};
 use registrar_client::{Failure, Whole};
@@ -13,9 +15,21 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Reads everything. No list has the scopes that have only settings, so `also` may name some.
+/// Up to this many scopes are asked one by one even if a catalog describes them, which also confirms the catalog.
+const FEW_SCOPES: usize = 200;
+
+/// How a registry is read.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Reading<'a> {
+    /// Whether the times and authors of versions and associations are read.
+    pub(crate) with_history: bool,
+    /// An inventory that probably has the same texts, which are then held only once.
+    pub(crate) like: Option<&'a Inventory>,
+}
+
+/// Reads all versions and settings. Only a registrar lists the scopes that have only settings, so `also` may name some.
 pub(crate) async fn read(api: &Api, also: &BTreeSet<Subject>) -> Result<Inventory, Failure> {
-    Box::pin(read_without(api, also, &|_| false)).await
+    Box::pin(read_without(api, also, &|_| false, Reading::default())).await
 }
 
 /// Reads everything but the skipped scopes, which the registry may fail to answer.
@@ -23,42 +37,78 @@ pub(crate) async fn read_without(
     api: &Api,
     also: &BTreeSet<Subject>,
     skips: &dyn Fn(&Subject) -> bool,
+    reading: Reading<'_>,
 ) -> Result<Inventory, Failure> {
     let names = api.list(calls::subjects().flag("deleted", true)).await?;
     let names = names.ok_or_else(|| api.fault("GET /subjects is unknown; check the URL"))?;
     let subjects: BTreeSet<_> = names.iter().map(|name| Subject::parse(name)).collect();
-    let (listed, aliases) = listed_schemas(api).await?;
-    let mut inventory = Inventory { highest_ids: listed.highest_ids.clone(), ..Inventory::default() };
+    let mut inventory = Inventory::default();
+    let catalog = read_catalog(api, reading.with_history, &mut inventory).await?;
+    let (mut listed, aliases) = listed_schemas(api, catalog.is_none(), reading.like).await?;
+    inventory.highest_ids.clone_from(&listed.highest_ids);
+    inventory.notes.append(&mut listed.notes);
     let has_contexts = read_contexts(api, &mut inventory).await?;
     let mut scopes = inventory.scopes();
     scopes.extend(subjects.iter().chain(also).chain(&aliases).chain(listed.subjects()).cloned());
-    scopes.extend(scopes.iter().map(|scope| scope_of(scope.context())).collect::<Vec<_>>());
-    scopes.retain(|scope| !skips(scope));
-    let read = async |scope| read_scope(api, scope, subjects.contains(scope), &listed).await;
-    for part in api.workers.each("reading", &scopes, read).await? {
+    scopes.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().cloned()));
+    scopes.extend(scopes.iter().map(|scope| scope_of(scope.context())).collect::<BTreeSet<_>>());
+    inventory.skipped = scopes.extract_if(.., |scope| skips(scope)).collect();
+    let known = Known {
+        subjects: &subjects,
+        listed: &listed,
+        has_guids: has_guids(&listed),
+        catalog: catalog.as_ref().filter(|_| scopes.len() > FEW_SCOPES),
+    };
+    for part in api.workers.each("reading", &scopes, async |scope| read_scope(api, scope, &known).await).await? {
         inventory.settings.extend(part.settings);
+        inventory.notes.extend(part.note);
         for (key, version) in part.versions {
             inventory.insert(key, version);
         }
     }
+    inventory.catalog = catalog;
     read_top(api, &mut inventory, has_contexts).await?;
     drop_inherited_modes(&mut inventory);
-    read_associations(api, &mut inventory).await?;
+    read_associations(api, &mut inventory, reading.with_history).await?;
     read_highest_ids(api, &mut inventory).await?;
     Ok(inventory)
 }
 
+/// A gateway may refuse a path that it does not know, and the role of a server may lack the right to scan its table.
+async fn read_catalog(api: &Api, with_history: bool, inventory: &mut Inventory) -> Result<Option<Catalog>, Failure> {
+    if api.is_apicurio() {
+        return Ok(None);
+    }
+    match Catalog::read(api, with_history).await {
+        Err(failure) if !with_history => {
+            inventory.notes.insert(format!("subjects that have only settings or drafts may be missing: {failure}"));
+            Ok(None)
+        }
+        read => read,
+    }
+}
+
 /// Returns the versions and the aliases that `GET /schemas` shows.
-async fn listed_schemas(api: &Api) -> Result<(Inventory, BTreeSet<Subject>), Failure> {
+async fn listed_schemas(
+    api: &Api,
+    with_aliases: bool,
+    like: Option<&Inventory>,
+) -> Result<(Inventory, BTreeSet<Subject>), Failure> {
     let (mut listed, mut aliases) = (Inventory::default(), BTreeSet::new());
-    let call = calls::schemas().flag("deleted", true).flag("aliases", true).with("subjectPrefix", ":*:");
-    for entry in api.list_of_schemas(call).await? {
+    let call = calls::schemas().flag("deleted", true).flag("aliases", with_aliases).with("subjectPrefix", ":*:");
+    let take = |entry: Value| {
         aliases.extend(entry["aliases"].as_array().into_iter().flatten().filter_map(Value::as_str).map(Subject::parse));
         // An entry of another shape is read by its own path.
-        if let Ok(named) = Whole::deserialize(entry).and_then(NamedVersion::answered) {
-            listed.insert(named.key(), named.stored);
+        if let Ok(mut named) = Whole::deserialize(entry).and_then(NamedVersion::answered) {
+            let (key, text) = (named.key(), &mut named.stored.content.schema);
+            if let Some(same) = like.and_then(|like| like.versions.get(&key)).filter(|one| one.content.schema == *text)
+            {
+                text.clone_from(&same.content.schema);
+            }
+            listed.insert(key, named.stored);
         }
-    }
+    };
+    api.each_schema(call, take).await?;
     Ok((listed, aliases))
 }
 
@@ -75,16 +125,45 @@ async fn read_contexts(api: &Api, inventory: &mut Inventory) -> Result<bool, Fai
     Ok(true)
 }
 
-async fn read_scope(api: &Api, scope: &Subject, is_listed: bool, listed: &Inventory) -> Result<Inventory, Failure> {
+/// What the lists have told before the scopes are read.
+struct Known<'a> {
+    subjects: &'a BTreeSet<Subject>,
+    listed: &'a Inventory,
+    has_guids: bool,
+    /// Saves the calls whose answers it foretells.
+    catalog: Option<&'a Catalog>,
+}
+
+/// What one scope has. It is small, since the parts of all scopes are held at once.
+struct Part {
+    settings: Vec<(SettingKey, Value)>,
+    versions: Vec<(VersionKey, StoredVersion)>,
+    note: Option<String>,
+}
+
+async fn read_scope(api: &Api, scope: &Subject, known: &Known<'_>) -> Result<Part, Failure> {
     let mut part = Inventory::default();
-    if !scope.context().is_global() && *scope != Subject::parse("") {
+    let may_have_settings = scope.is_context() || known.catalog.is_none_or(|all| all.configured.contains(scope));
+    if may_have_settings && !scope.context().is_global() && *scope != Subject::parse("") {
         for kind in [SettingKind::Config, SettingKind::Mode] {
             if let Some(value) = setting(api, kind, scope, false).await? {
                 part.set(kind, scope.clone(), value)?;
             }
         }
     }
-    part.versions.extend(listed.versions_of(scope).map(|(key, version)| (key.clone(), version.clone())));
+    Box::pin(read_versions_of_scope(api, scope, known, &mut part)).await?;
+    let (settings, versions) = (part.settings.into_iter().collect(), part.versions.into_iter().collect());
+    Ok(Part { settings, versions, note: part.notes.pop_first() })
+}
+
+async fn read_versions_of_scope(
+    api: &Api,
+    scope: &Subject,
+    known: &Known<'_>,
+    part: &mut Inventory,
+) -> Result<(), Failure> {
+    let is_listed = known.subjects.contains(scope);
+    part.versions.extend(known.listed.versions_of(scope).map(|(key, version)| (key.clone(), version.clone())));
     if scope.is_context() || part.is_alias(scope) {
         // A list without guids is of a registry that does not mark soft-deleted versions in it.
         if is_listed && part.versions.values().all(|version| version.guid.is_none()) {
@@ -93,20 +172,26 @@ async fn read_scope(api: &Api, scope: &Subject, is_listed: bool, listed: &Invent
                 shown(scope)
             )));
         }
-        return Ok(part);
+        return Ok(());
     }
     part.versions.retain(|_, version| version.guid.is_some());
     let numbers: Vec<_> = part.versions.keys().map(|key| key.number).collect();
-    if part.versions.is_empty() || api.find(all_versions(scope)).await? != Some(numbers) {
+    let count = known.catalog.map(|all| all.versions.get(scope).copied().unwrap_or(0));
+    if count == Some(numbers.len() as u64) && is_listed != numbers.is_empty() {
+        return Ok(());
+    }
+    if numbers.is_empty() || api.find(all_versions(scope)).await? != Some(numbers) {
         part.versions = read_versions(api, scope).await?;
     }
     if is_listed && part.versions.is_empty() {
-        return Err(
-            api.fault(&format!("{scope} is listed and shows no version; try again, skip it, or import a topic dump"))
-        );
+        // Karapace lists a subject from its first configuration on. Apicurio hides the versions of a soft-deleted subject.
+        if known.has_guids || known.listed.has_versions(scope) || api.is_apicurio() {
+            let why = "is listed and shows no version; try again, skip it, or import a topic dump";
+            return Err(api.fault(&format!("{scope} {why}")));
+        }
+        part.notes.insert(format!("{scope} is listed without versions, so only its settings are copied"));
     }
-    drop_unset_level(api, scope, &mut part).await?;
-    Ok(part)
+    drop_unset_level(api, scope, part).await
 }
 
 /// Registries with guids answer 404 for a setting that a subject only inherits.
@@ -133,7 +218,7 @@ fn drop_inherited_modes(inventory: &mut Inventory) {
     if has_guids(inventory) || subjects.iter().any(|subject| inventory.own_mode(subject).is_none()) {
         return;
     }
-    for subject in subjects {
+    for subject in inventory.scopes().into_iter().filter(|scope| !scope.is_context()) {
         if inventory.mode(&subject) == inventory.mode(&scope_of(subject.context())) {
             inventory.settings.remove(&(SettingKind::Mode, subject));
         }
@@ -185,12 +270,20 @@ async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> R
     Ok(())
 }
 
-async fn read_associations(api: &Api, inventory: &mut Inventory) -> Result<(), Failure> {
-    const KEPT: [&str; 6] =
-        ["resourceId", "resourceName", "resourceNamespace", "resourceType", "associationType", "lifecycle"];
+/// The members of an association that every copy keeps.
+pub(super) const KEPT: [&str; 6] =
+    ["resourceId", "resourceName", "resourceNamespace", "resourceType", "associationType", "lifecycle"];
+
+async fn read_associations(api: &Api, inventory: &mut Inventory, with_history: bool) -> Result<(), Failure> {
     let mut by_subject: BTreeMap<Subject, Vec<Value>> = BTreeMap::new();
     for entry in api.list(calls::associations().read_as::<Vec<Value>>()).await?.unwrap_or_default() {
         let subject = entry["subject"].as_str().ok_or_else(|| api.fault("an association has no subject"))?;
+        if with_history {
+            let mut history = members(&entry, &["guid", "updateTs"]);
+            history["ts"] = entry["createTs"].clone();
+            history.sort_all_objects();
+            inventory.entries.insert(EntryKey::history_of_association(&Subject::parse(subject), &entry), history);
+        }
         by_subject
             .entry(Subject::parse(subject))
             .or_default()

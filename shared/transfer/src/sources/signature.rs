@@ -1,6 +1,6 @@
 //! Ed25519 signatures of bundles, with keys as OpenSSL writes them.
 
-use crate::files::at;
+use crate::files::{self, at};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use ring::signature::{ED25519, Ed25519KeyPair, UnparsedPublicKey};
@@ -15,7 +15,7 @@ pub(crate) struct SigningKey(Ed25519KeyPair);
 
 impl SigningKey {
     pub(crate) fn read(path: &Path) -> Result<Self, String> {
-        let der = PrivatePkcs8KeyDer::from_pem_slice(&std::fs::read(path).map_err(at(path))?).ok();
+        let der = PrivatePkcs8KeyDer::from_pem_slice(files::read(path)?.as_bytes()).ok();
         let pair = der.and_then(|der| Ed25519KeyPair::from_pkcs8_maybe_unchecked(der.secret_pkcs8_der()).ok());
         pair.map(Self).ok_or_else(|| at(path)("no Ed25519 private key; `openssl genpkey -algorithm ed25519` makes one"))
     }
@@ -27,7 +27,7 @@ impl SigningKey {
 
 /// Checks a signature in base64 with the public key in a file.
 pub(super) fn verify(path: &Path, text: &str, signature: &str) -> Result<(), String> {
-    let der = SubjectPublicKeyInfoDer::from_pem_slice(&std::fs::read(path).map_err(at(path))?).ok();
+    let der = SubjectPublicKeyInfoDer::from_pem_slice(files::read(path)?.as_bytes()).ok();
     let key = der.as_ref().and_then(|der| der.strip_prefix(&PUBLIC_KEY_PREFIX));
     let key = key.ok_or_else(|| at(path)("no Ed25519 public key; `openssl pkey -pubout` makes one"))?;
     let is_valid = |bytes: Vec<u8>| UnparsedPublicKey::new(&ED25519, key).verify(text.as_bytes(), &bytes).is_ok();

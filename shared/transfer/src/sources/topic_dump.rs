@@ -1,6 +1,9 @@
 //! The records of a `_schemas` topic, one on a line, replayed in their order.
 
+use super::dump_lines::{quoted, records};
+use super::server::KEPT;
 use crate::inventory::{Inventory, SettingKind, scope_of};
+use crate::surrogates::marked;
 use crate::version::{NamedVersion, VersionKey};
 use registrar_model::{ContextName, Subject};
 use serde::Deserialize;
@@ -14,12 +17,12 @@ pub(crate) fn read(text: &str) -> Result<Inventory, String> {
         return Err("the last line is cut off".to_owned());
     }
     let (mut inventory, mut replayed, mut ignored) = (Inventory::default(), 0, 0);
-    for (line, number) in text.lines().zip(1..) {
-        if line.trim().is_empty() || line.starts_with("Processed a total of") || line.starts_with("% Reached end of") {
-            continue;
-        }
-        let at_line = |why| format!("line {number}: {why}");
-        let record = TopicRecord::parse(line).map_err(at_line)?;
+    // The key registry has a topic of its own.
+    inventory.hides_keks = true;
+    for record in records(text) {
+        let (line, number) = record?;
+        let at_line = |why| format!("line {number}: {why}: {}", quoted(&line));
+        let record = TopicRecord::parse(&marked(&line)).map_err(at_line)?;
         if record.has_lost_a_race().map_err(at_line)? {
             ignored += 1;
         } else {
@@ -88,8 +91,12 @@ impl TopicRecord {
                 let record = if value.is_null() || context.is_default() { Value::Null } else { json!({}) };
                 set(inventory, SettingKind::Context, scope_of(&context), &record)?;
             }
+            "ASSOC" => associate(inventory, scope, key, value)?,
             "NOOP" | "DELETE_SUBJECT" | "CLEAR_SUBJECT" => {}
-            other => inventory.notes.extend([format!("records of the type {other:?} are not imported")]),
+            other => {
+                inventory.notes.insert(format!("records of the type {other:?} are not imported"));
+                inventory.leave_out(&format!("records of the type {other:?}"), 1);
+            }
         }
         Ok(())
     }
@@ -107,7 +114,9 @@ fn json_or_null(text: &str) -> Result<Value, String> {
     if matches!(text.trim(), "" | "null" | "NULL") {
         return Ok(Value::Null);
     }
-    serde_json::from_str(text).map(Value::Object).map_err(|error| format!("the value is not a JSON object: {error}"))
+    serde_json::from_str(&marked(text))
+        .map(Value::Object)
+        .map_err(|error| format!("the value is not a JSON object: {error}"))
 }
 
 fn number(object: &Value) -> Result<u32, String> {
@@ -139,4 +148,15 @@ fn set(inventory: &mut Inventory, kind: SettingKind, scope: Subject, value: &Val
         return Ok(());
     }
     inventory.set(kind, scope, value.clone())
+}
+
+/// Replaces or removes the association that the key names.
+fn associate(inventory: &mut Inventory, subject: Subject, key: &Value, value: &Value) -> Result<(), String> {
+    const IDENTITY: [&str; 4] = ["resourceName", "resourceNamespace", "resourceType", "associationType"];
+    let kind = SettingKind::Associations;
+    let mut list = inventory.setting(kind, &subject).and_then(Value::as_array).cloned().unwrap_or_default();
+    list.retain(|one| IDENTITY.iter().any(|&name| one[name] != key[name]));
+    list.extend((!value.is_null()).then(|| KEPT.into_iter().map(|name| (name, value[name].clone())).collect()));
+    list.sort_by_cached_key(Value::to_string);
+    set(inventory, kind, subject, &if list.is_empty() { Value::Null } else { list.into() })
 }

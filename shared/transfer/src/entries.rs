@@ -1,0 +1,122 @@
+//! What a registry holds beside versions and settings. Each entry is the JSON body of the call that creates it.
+
+use crate::version::VersionKey;
+use registrar_model::Subject;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// The member of an entry that has its time and author, in a complete copy.
+pub(crate) const HISTORY: &str = "history";
+
+/// In the order of writing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum EntryKind {
+    Kek,
+    /// One version, wrapped.
+    Dek,
+    Draft,
+    Rule,
+    /// An API key with the hash of its secret.
+    Key,
+    Policy,
+    /// The times and the author of a version or association. They are written with it.
+    History,
+}
+
+impl EntryKind {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Kek => "kek",
+            Self::Dek => "dek",
+            Self::Draft => "draft",
+            Self::Rule => "rule",
+            Self::Key => "key",
+            Self::Policy => "policy",
+            Self::History => "history",
+        }
+    }
+
+    pub(crate) fn plural(self) -> &'static str {
+        match self {
+            Self::Kek => "KEKs",
+            Self::Dek => "DEKs",
+            Self::Draft => "drafts",
+            Self::Rule => "content rules",
+            Self::Key => "API keys",
+            Self::Policy => "policies",
+            Self::History => "times and authors",
+        }
+    }
+
+    /// Returns whether only `--complete` copies it.
+    pub(crate) fn is_privileged(self) -> bool {
+        matches!(self, Self::Key | Self::Policy | Self::History)
+    }
+
+    pub(crate) fn is_of_subject(self) -> bool {
+        matches!(self, Self::Dek | Self::Draft | Self::History)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct EntryKey {
+    pub(crate) kind: EntryKind,
+    /// The top level for what belongs to the whole registry.
+    pub(crate) scope: Subject,
+    /// Tells it from the others of its kind and scope.
+    pub(crate) name: String,
+}
+
+impl EntryKey {
+    pub(crate) fn new(kind: EntryKind, scope: &Subject, name: impl Into<String>) -> Self {
+        Self { kind, scope: scope.clone(), name: name.into() }
+    }
+
+    pub(crate) fn of_registry(kind: EntryKind, name: impl Into<String>) -> Self {
+        Self::new(kind, &Subject::parse(""), name)
+    }
+
+    pub(crate) fn policy() -> Self {
+        Self::of_registry(EntryKind::Policy, "policy")
+    }
+
+    pub(crate) fn kek_of(dek: &Value) -> Self {
+        Self::of_registry(EntryKind::Kek, text(&dek["kekName"]))
+    }
+
+    pub(crate) fn history_of_version(key: &VersionKey) -> Self {
+        Self::new(EntryKind::History, &key.subject, format!("version {}", key.number))
+    }
+
+    pub(crate) fn history_of_association(subject: &Subject, association: &Value) -> Self {
+        let [id, kind] = ["resourceId", "associationType"].map(|name| text(&association[name]));
+        Self::new(EntryKind::History, subject, format!("{kind} association of {id}"))
+    }
+}
+
+/// Returns the named members that are not null.
+pub(crate) fn members(object: &Value, names: &[&str]) -> Value {
+    names.iter().filter(|&&name| !object[name].is_null()).map(|&name| (name, object[name].clone())).collect()
+}
+
+pub(crate) fn without(object: &Value, names: &[&str]) -> Value {
+    let mut object = object.clone();
+    if let Some(members) = object.as_object_mut() {
+        members.retain(|name, _| !names.contains(&name.as_str()));
+    }
+    object
+}
+
+pub(crate) fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+/// Refuses an entry of a file that is no object.
+pub(crate) fn checked(key: &EntryKey, mut value: Value) -> Result<Value, String> {
+    if !value.is_object() {
+        return Err(format!("the {} {} is no JSON object", key.kind.name(), key.name));
+    }
+    value.sort_all_objects();
+    Ok(value)
+}

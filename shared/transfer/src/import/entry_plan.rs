@@ -1,0 +1,188 @@
+//! KEKs, DEKs, drafts, content rules, keys and the policy: what the target lacks, and the calls that add it.
+//!
+//! An import adds entries and never replaces one, since the target's own may be in use.
+
+use crate::api::{Api, is_refusal};
+use crate::entries::{EntryKey, EntryKind, HISTORY, text, without};
+use crate::finding::Finding;
+use crate::inventory::{Inventory, shown};
+use registrar_client::calls::{self, key_registry, rules};
+use registrar_client::{Call, Failure};
+use registrar_model::{Subject, SubjectGlob};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The parameter of a rule, or the property of metadata, that names a KEK.
+const KEK_NAME: &str = "encrypt.kek.name";
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Step {
+    Create,
+    Undelete,
+    SoftDelete,
+}
+
+#[derive(Default)]
+pub(super) struct EntryPlan {
+    steps: Vec<(EntryKey, Step)>,
+    pub(super) conflicts: Vec<Finding>,
+}
+
+impl EntryPlan {
+    /// `follows` says whether soft deletes of the source are repeated.
+    pub(super) fn new(source: &Inventory, target: &Inventory, follows: bool) -> Self {
+        let mut plan = Self::default();
+        for (key, wanted) in source.entries.iter().filter(|(key, _)| key.kind != EntryKind::History) {
+            match step(key, wanted, source, target) {
+                Ok(Some(Step::SoftDelete)) if !follows => {}
+                Ok(step) => plan.steps.extend(step.map(|step| (key.clone(), step))),
+                Err(why) => plan.conflicts.push(finding(key, why)),
+            }
+        }
+        plan
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.steps.len()
+    }
+
+    /// Writes the entries of these kinds, and returns those that the target refuses.
+    pub(super) async fn write(
+        &self,
+        api: &Api,
+        source: &Inventory,
+        kinds: &[EntryKind],
+    ) -> Result<Vec<Finding>, Failure> {
+        // The versions of a DEK are one item, and the drafts of a subject must ascend. So each scope is written in order.
+        let mut waves: BTreeMap<_, BTreeMap<_, Vec<_>>> = BTreeMap::new();
+        for (key, step) in self.steps.iter().filter(|(key, _)| kinds.contains(&key.kind)) {
+            let waits_for_deks = key.kind == EntryKind::Kek && *step == Step::SoftDelete;
+            waves.entry((waits_for_deks, key.kind)).or_default().entry(&key.scope).or_default().push((key, *step));
+        }
+        let write = async |mut steps: Vec<(&EntryKey, Step)>| {
+            steps.sort_by_key(|(key, _)| key.name.parse::<u64>().ok());
+            let mut refused = Vec::new();
+            for (key, step) in steps {
+                let why = api.attempt(call(key, &source.entries[key], step), is_refusal).await?;
+                refused.extend(why.map(|why| finding(key, &why)));
+            }
+            Ok(refused)
+        };
+        let waves = waves.into_values().map(|scopes| scopes.into_values().collect()).collect();
+        Ok(api.workers.in_waves("adding", waves, write).await?.into_iter().flatten().collect())
+    }
+}
+
+pub(super) fn finding(key: &EntryKey, why: &str) -> Finding {
+    Finding::new(key.kind.name(), &key.scope, format!("{}: {why}", key.name))
+}
+
+fn step(key: &EntryKey, wanted: &Value, source: &Inventory, target: &Inventory) -> Result<Option<Step>, &'static str> {
+    let is_other_kek = |kek: &EntryKey| {
+        let both = source.entries.get(kek).zip(target.entries.get(kek));
+        both.is_some_and(|(wanted, found)| ["kmsType", "kmsKeyId"].iter().any(|&name| wanted[name] != found[name]))
+    };
+    let is_empty = |policy: &Value| policy["grants"] == json!({}) && policy["cedar"] == "";
+    match (key.kind, counterpart(key, source, target)) {
+        (EntryKind::Kek, _) if is_other_kek(key) => Err("it names another KMS key on the target"),
+        (EntryKind::Dek, _) if is_other_kek(&EntryKey::kek_of(wanted)) => Err("its KEK is in conflict"),
+        (EntryKind::Dek, Some(found)) if found["encryptedKeyMaterial"] != wanted["encryptedKeyMaterial"] => {
+            Err("the target has another wrapped key")
+        }
+        (EntryKind::Kek | EntryKind::Dek, Some(found)) => {
+            Ok(match (wanted["deleted"] == true, found["deleted"] == true) {
+                (false, true) => Some(Step::Undelete),
+                (true, false) => Some(Step::SoftDelete),
+                _ => None,
+            })
+        }
+        (EntryKind::Policy, Some(found)) if is_empty(found) || agrees(wanted, found) => {
+            let is_behind = found["epoch"].as_u64() < wanted["epoch"].as_u64();
+            Ok((is_behind || !agrees(wanted, found)).then_some(Step::Create))
+        }
+        (_, Some(found)) if agrees(wanted, found) => Ok(None),
+        (_, Some(_)) => Err("the target has another one"),
+        (EntryKind::Rule, None) if holds_for_others(wanted, source, target) => {
+            Err("it would hold for subjects that only the target has; `--keep-config :.:` leaves the rules out")
+        }
+        (_, None) => Ok(Some(Step::Create)),
+    }
+}
+
+fn holds_for_others(rule: &Value, source: &Inventory, target: &Inventory) -> bool {
+    let globs: Vec<_> =
+        rule["subjects"].as_array().into_iter().flatten().map(|glob| SubjectGlob(text(glob).to_owned())).collect();
+    let is_held = |subject: &Subject| globs.is_empty() || globs.iter().any(|glob| glob.matches(subject));
+    target.subjects().into_iter().any(|subject| !source.has_versions(subject) && is_held(subject))
+}
+
+/// Returns whether two entries are equal but for their history and the numbers that a registry gives out.
+pub(super) fn agrees(wanted: &Value, found: &Value) -> bool {
+    let [wanted, found] = [wanted, found].map(|entry| without(entry, &[HISTORY, "draft", "epoch"]));
+    wanted == found
+}
+
+/// Returns the entry of the target that stands for one of the source. A draft has another number if the target had used its own.
+pub(super) fn counterpart<'a>(key: &EntryKey, source: &Inventory, target: &'a Inventory) -> Option<&'a Value> {
+    let named = target.entries.get(key);
+    if key.kind != EntryKind::Draft {
+        return named;
+    }
+    let is_copy_of =
+        |key: &EntryKey, found: &Value| source.entries.get(key).is_some_and(|wanted| agrees(wanted, found));
+    let drafts = target.entries.range(EntryKey::new(key.kind, &key.scope, "")..);
+    let mut drafts = drafts.take_while(|(other, _)| other.kind == key.kind && other.scope == key.scope);
+    let renumbered = drafts.find(|(other, found)| is_copy_of(key, found) && !is_copy_of(other, found));
+    named.filter(|found| is_copy_of(key, found)).or(renumbered.map(|(_, found)| found))
+}
+
+fn call(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
+    let (subject, kek) = (shown(&key.scope), text(&entry["kekName"]));
+    let (value, history) = (without(entry, &[HISTORY, "kekName", "draft", "epoch"]), entry.get(HISTORY));
+    // Without a version, the call would change all of them.
+    let version = Some(u32::deserialize(&entry["version"]).unwrap_or(0));
+    let algorithm = text(&entry["algorithm"]);
+    match key.kind {
+        EntryKind::Kek if step == Step::Undelete => key_registry::undelete_kek(&key.name),
+        EntryKind::Kek if step == Step::SoftDelete => key_registry::delete_kek(&key.name),
+        EntryKind::Kek if history.is_none() => key_registry::create_kek(value).read_as(),
+        EntryKind::Dek if step == Step::Undelete => {
+            key_registry::undelete_dek(kek, subject, version).with("algorithm", algorithm)
+        }
+        EntryKind::Dek if step == Step::SoftDelete => {
+            key_registry::delete_dek(kek, subject, version).with("algorithm", algorithm)
+        }
+        EntryKind::Dek if history.is_none() => key_registry::create_dek(kek, subject, value).read_as(),
+        EntryKind::Rule => rules::add(value).read_as(),
+        kind => {
+            let number = entry.get("draft").or(entry.get("epoch"));
+            calls::restore(
+                json!({ "part": kind, "subject": subject, "kek": kek, "number": number, "history": history, "value": value }),
+            )
+        }
+    }
+}
+
+/// Finds the KEKs that the rules of a source name, which neither that source could show nor the target has.
+pub(super) async fn missing_keks(api: &Api, source: &Inventory) -> Result<Vec<Finding>, Failure> {
+    if !source.hides_keks {
+        return Ok(Vec::new());
+    }
+    let of_versions = source.versions.iter().flat_map(|(key, one)| {
+        one.content.metadata.iter().chain(&one.content.rule_set).map(move |value| (&key.subject, value))
+    });
+    let mut open: Vec<_> = of_versions.chain(source.settings.iter().map(|(key, value)| (&key.1, value))).collect();
+    let mut named = BTreeSet::new();
+    while let Some((subject, value)) = open.pop() {
+        named.extend(value[KEK_NAME].as_str().map(|name| (subject, name)));
+        let inner =
+            value.as_array().into_iter().flatten().chain(value.as_object().into_iter().flat_map(|all| all.values()));
+        open.extend(inner.map(|inner| (subject, inner)));
+    }
+    let known = if named.is_empty() { None } else { api.list(calls::keks()).await? }.unwrap_or_default();
+    let why = "the target lacks it, so encrypted fields cannot be read; import from the source's URL with the right to read KEKs";
+    let missing = named.into_iter().filter(|(_, name)| !known.iter().any(|known| known == name));
+    Ok(missing.map(|(subject, name)| Finding::new("kek", subject, format!("{name}: {why}"))).collect())
+}

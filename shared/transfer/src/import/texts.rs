@@ -1,0 +1,142 @@
+//! The form in which the target stores each text, so that producers find their schemas as before.
+
+use super::mapping::Mapping;
+use crate::finding::Finding;
+use crate::inventory::{Inventory, SettingKind};
+use crate::soundness::parsed;
+use crate::version::{Content, VersionKey};
+use registrar_formats::Schema;
+use registrar_model::Subject;
+use serde_json::json;
+
+#[derive(Clone, Copy)]
+pub(super) struct Texts {
+    pub(super) accepts_new_guids: bool,
+    /// Whether the target can store a text that is not its own canonical form.
+    pub(super) may_be_verbatim: bool,
+    /// Whether a text without a guid was printed by a registry that normalizes as registrar does.
+    pub(super) may_be_normalized: bool,
+}
+
+impl Texts {
+    /// Gives each version the text and guid that the target will answer. Returns the versions that cannot be imported.
+    pub(super) fn settle(self, inventory: &mut Inventory) -> Vec<Finding> {
+        let mut faults = Vec::new();
+        inventory.verbatim.clear();
+        for key in inventory.versions.keys().cloned().collect::<Vec<_>>() {
+            faults.extend(self.settle_version(inventory, &key).err());
+        }
+        faults
+    }
+
+    fn settle_version(self, inventory: &mut Inventory, key: &VersionKey) -> Result<(), Finding> {
+        let schema = parsed(inventory, key)?;
+        let Some(version) = inventory.versions.get_mut(key) else { return Ok(()) };
+        if *schema.text() != *version.content.schema {
+            if let Some(text) = self.verbatim(&schema, &version.content, version.guid.as_deref()) {
+                version.content.schema = text.into();
+                inventory.verbatim.insert(key.clone());
+            } else {
+                version.content.schema = schema.text().into();
+                let note = "some texts are stored in their canonical form, and compared in it";
+                inventory.notes.extend(version.guid.is_none().then(|| note.to_owned()));
+            }
+        }
+        let fault = |kind, why: String| Finding::new(kind, &key.subject, format!("version {}{why}", key.number));
+        let guid = version.content.guid().map_err(|why| fault("text", format!(": {why}")))?;
+        match version.guid.replace(guid.clone()).filter(|old| *old != guid && !self.accepts_new_guids) {
+            Some(old) => Err(fault("guid", format!(" would get guid {guid} for {old}; see --accept-new-guids"))),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns the text that the source has stored, if producers find the version by it.
+    fn verbatim(self, schema: &Schema, content: &Content, guid: Option<&str>) -> Option<String> {
+        if !self.may_be_verbatim {
+            return None;
+        }
+        let (text, is_protobuf) = (&*content.schema, content.schema_type == "PROTOBUF");
+        let normal = || schema.normalized().ok().map(|normal| normal.text().to_owned());
+        let Some(guid) = guid else {
+            return if is_protobuf && self.may_be_normalized { normal().filter(|normal| normal == text) } else { None };
+        };
+        let has_guid =
+            |text: &str| Content { schema: text.into(), ..content.clone() }.guid().is_ok_and(|own| own == guid);
+        if has_guid(schema.text()) {
+            return None;
+        }
+        // Protobuf is looked up by its text, so that must be one which a lookup can arrive at.
+        let is_found = !is_protobuf || text.contains('\\') || normal().is_some_and(|normal| is_reprint(&normal, text));
+        if is_found && has_guid(text) { Some(text.to_owned()) } else { normal().filter(|normal| has_guid(normal)) }
+    }
+}
+
+/// A second normalization drops the blank line of an empty block, and the sign of `-0`.
+fn is_reprint(again: &str, first: &str) -> bool {
+    let lines = |text: &str| {
+        text.lines().filter(|line| !line.trim().is_empty()).map(|line| line.replace("-0", "0")).collect::<Vec<_>>()
+    };
+    lines(again) == lines(first)
+}
+
+/// Gives the texts of a target without guids their canonical form. Karapace answers Avro with sorted keys.
+pub(super) fn canonicalize_foreign(target: &mut Inventory) {
+    let keys: Vec<_> =
+        target.versions.iter().filter(|(_, one)| one.guid.is_none()).map(|(key, _)| key.clone()).collect();
+    for key in keys {
+        if let (Ok(schema), Some(version)) = (parsed(target, &key), target.versions.get_mut(&key)) {
+            version.content.schema = schema.text().into();
+        }
+    }
+}
+
+/// Returns whether the source sorts the keys of schemas, as Karapace does. Neither a dump nor an answer names the product.
+pub(super) fn sorts_keys(source: &Inventory) -> bool {
+    if source.versions.values().any(|version| version.guid.is_some()) {
+        return false;
+    }
+    let of_type = |name: &'static str| source.versions.iter().filter(move |(_, one)| one.content.schema_type == name);
+    // Confluent prints the type of an Avro schema first.
+    let is_sorted_record = |text: &str| text.starts_with("{\"") && text.ends_with(r#","type":"record"}"#);
+    of_type("AVRO").any(|(_, one)| is_sorted_record(&one.content.schema))
+        || (of_type("JSON").any(|(_, one)| has_order(&one.content))
+            && of_type("JSON").all(|(key, _)| is_normal(source, key)))
+}
+
+fn has_order(content: &Content) -> bool {
+    content.schema_type == "JSON" && content.schema.contains(',')
+}
+
+fn is_normal(source: &Inventory, key: &VersionKey) -> bool {
+    parsed(source, key).is_ok_and(|schema| schema.normalized().is_ok_and(|normal| normal.text() == schema.text()))
+}
+
+/// Sets `normalize` for the subjects of JSON Schemas, so that they are found in any order of keys. At the top level it would
+/// break the lookups of Protobuf schemas.
+pub(super) fn normalize_json_subjects(source: &mut Inventory, mapping: &Mapping) -> Result<(), String> {
+    let is_json = |subject: &&Subject| source.versions_of(subject).any(|(_, one)| has_order(&one.content));
+    let subjects: Vec<_> = source.subjects().into_iter().filter(is_json).cloned().collect();
+    for subject in subjects {
+        let keys: Vec<_> = source.versions_of(&subject).map(|(key, _)| key.clone()).collect();
+        let is_found = |key: &VersionKey| source.versions[key].deleted || is_normal(source, key);
+        if mapping.keeps(SettingKind::Config, &subject) || !keys.iter().all(is_found) {
+            source.notes.insert(format!(
+                "{subject} does not get `normalize`, so it finds its JSON Schemas only as they are stored"
+            ));
+            continue;
+        }
+        let mut config = source.setting(SettingKind::Config, &subject).cloned().unwrap_or_else(|| json!({}));
+        config["normalize"] = true.into();
+        source.set(SettingKind::Config, subject, config)?;
+        for key in &keys {
+            if let Some(version) = source.versions.get_mut(key).filter(|one| one.content.schema_type == "JSON") {
+                // A normalized lookup sorts the references, too.
+                version.content.references.sort_by(|a, b| (&a.subject, a.version).cmp(&(&b.subject, b.version)));
+            }
+        }
+        source
+            .notes
+            .insert("the source finds JSON Schemas in any order of keys, so their subjects get `normalize`".to_owned());
+    }
+    Ok(())
+}

@@ -1,0 +1,54 @@
+//! What a registrar tells of its whole table: `GET /x/inventory`.
+
+use crate::api::{Api, is_unsupported};
+use crate::version::VersionKey;
+use http::Method;
+use registrar_client::{Call, Failure, Transport, calls, next_query};
+use registrar_model::Subject;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Catalog {
+    /// The number of versions of each subject that has some.
+    pub(crate) versions: BTreeMap<Subject, u64>,
+    /// The scopes that have their own configuration or mode.
+    pub(crate) configured: BTreeSet<Subject>,
+    pub(crate) drafted: BTreeSet<Subject>,
+    /// The times and authors of versions are read only for a complete copy.
+    pub(crate) history: BTreeMap<VersionKey, Value>,
+    pub(crate) keys: u64,
+    pub(crate) events: u64,
+    pub(crate) hidden_subjects: u64,
+    pub(crate) hidden_deks: u64,
+}
+
+impl Catalog {
+    /// Returns `None` if the registry lacks the call.
+    pub(crate) async fn read(api: &Api, with_history: bool) -> Result<Option<Self>, Failure> {
+        let (mut call, mut catalog) = (calls::inventory().flag("history", with_history), None);
+        loop {
+            let answer = api.respond(&call).await?;
+            if catalog.is_none() && is_unsupported(&answer) {
+                return Ok(None);
+            }
+            catalog.get_or_insert_with(Self::default).add(api.read(&call, &answer)?);
+            let Some(query) = next_query(answer.headers()) else { return Ok(catalog) };
+            call = Call::new(Method::GET, format!("{}?{query}", calls::inventory().path), None);
+        }
+    }
+
+    fn add(&mut self, page: registrar_api::Inventory) {
+        self.versions.extend(page.versions.iter().map(|(name, &count)| (Subject::parse(name), count)));
+        self.configured.extend(page.settings.iter().map(|name| Subject::parse(name)));
+        self.drafted.extend(page.drafts.iter().map(|name| Subject::parse(name)));
+        for one in page.history {
+            let history = crate::entries::members(&json!(one), &["createdBy", "since", "ts"]);
+            self.history.insert(VersionKey::new(&Subject::parse(&one.subject), one.version), history);
+        }
+        self.keys += page.keys;
+        self.events += page.events;
+        self.hidden_subjects += page.hidden_subjects;
+        self.hidden_deks += page.hidden_deks;
+    }
+}

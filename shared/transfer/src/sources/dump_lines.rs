@@ -1,0 +1,69 @@
+//! The records in the output of a Kafka tool, without what the tool prints besides.
+
+use std::borrow::Cow;
+
+const KCAT_END: &str = "% Reached end of topic ";
+/// How the console consumer announces that it stops. The next line has the reason.
+const STOPPING: &str = "ERROR Error processing message, terminating consumer process";
+/// The reason that `--timeout-ms` gives at the end of the topic. Any other means that the dump is not whole.
+const TIMEOUT: &str = "org.apache.kafka.common.errors.TimeoutException";
+const NOTICES: [&str; 4] =
+    ["Processed a total of ", "The consumer rebalance protocol (KIP-848)", "SLF4J", "log4j:WARN"];
+
+/// Returns each record with the number of its first line.
+pub(super) fn records(text: &str) -> impl Iterator<Item = Result<(Cow<'_, str>, usize), String>> {
+    let mut lines = text.lines().zip(1..).peekable();
+    std::iter::from_fn(move || {
+        loop {
+            let (line, number) = lines.next()?;
+            if line.starts_with('[') && line.contains(STOPPING) {
+                let reason = lines.next().map_or("", |(reason, _)| reason);
+                if !reason.starts_with(TIMEOUT) {
+                    return Some(Err(format!(
+                        "line {number}: the consumer stopped before the end: {}",
+                        quoted(reason)
+                    )));
+                }
+                while lines.next_if(|(frame, _)| frame.starts_with("\tat ")).is_some() {}
+            } else if let Some(start) = before_end_of_kcat(line) {
+                // kcat buffers its stdout, so its stderr may cut a record in two.
+                if !start.is_empty() {
+                    return Some(Ok(([start, lines.next().map_or("", |(rest, _)| rest)].concat().into(), number)));
+                }
+            } else if line == "{" {
+                // rpk indents each record unless it gets --pretty-print=false.
+                let mut record = line.to_owned();
+                let is_closed = lines.any(|(member, _)| {
+                    record.push_str(member);
+                    member == "}"
+                });
+                return Some(if is_closed {
+                    Ok((record.into(), number))
+                } else {
+                    Err(format!("line {number}: the record is cut off"))
+                });
+            } else if !is_notice(line) {
+                return Some(Ok((line.into(), number)));
+            }
+        }
+    })
+}
+
+fn is_notice(line: &str) -> bool {
+    line.trim().is_empty()
+        || NOTICES.iter().any(|notice| line.starts_with(notice))
+        || (line.starts_with("Option --") && line.contains(" is deprecated"))
+}
+
+fn before_end_of_kcat(line: &str) -> Option<&str> {
+    let (start, notice) = line.rsplit_once(KCAT_END)?;
+    let (topic, offset) = notice.split_once("] at offset ")?;
+    (!topic.contains('"') && offset.trim_end_matches(": exiting").parse::<u64>().is_ok()).then_some(start)
+}
+
+/// Returns the beginning of a line for a message.
+pub(super) fn quoted(line: &str) -> String {
+    const CHARACTERS: usize = 160;
+    let start: String = line.chars().take(CHARACTERS).collect();
+    format!("`{start}{}`", if start.len() < line.len() { "…" } else { "" })
+}

@@ -1,0 +1,234 @@
+//! Reads what a registry holds beside versions and settings, and counts what no copy has.
+
+use crate::api::Api;
+use crate::entries::{EntryKey, EntryKind, HISTORY, members, text};
+use crate::inventory::{Inventory, shown};
+use http::Method;
+use registrar_client::calls::{self, access, drafts, key_registry, rules};
+use registrar_client::{Call, Exit, Failure, Transport};
+use registrar_model::{DekAlgorithm, Subject};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+type Entries = Vec<(EntryKey, Value)>;
+
+/// Adds the entries of a source. `complete` adds keys, policy and histories.
+pub(crate) async fn read_source(
+    api: &Api,
+    inventory: &mut Inventory,
+    skips: &dyn Fn(&Subject) -> bool,
+    complete: bool,
+) -> Result<(), Failure> {
+    if api.is_apicurio() {
+        return Ok(());
+    }
+    match read_key_registry(api, inventory, skips, complete).await {
+        Err(failure) if failure.exit == Exit::Denied => {
+            inventory.hides_keks = true;
+            inventory.notes.insert(format!("not copied: KEKs and DEKs, if there are any: {failure}"));
+        }
+        read => read?,
+    }
+    let has_rules = match read_rules(api, inventory).await {
+        Err(failure) if failure.exit == Exit::Denied => {
+            inventory.notes.insert(format!("not copied: content rules, if there are any: {failure}"));
+            false
+        }
+        read => read?,
+    };
+    let mut drafted = match &inventory.catalog {
+        Some(catalog) => catalog.drafted.clone(),
+        // An earlier registrar has rules and drafts, and no catalog.
+        None if has_rules => inventory.scopes().into_iter().filter(|scope| !scope.is_context()).collect(),
+        None => BTreeSet::new(),
+    };
+    drafted.retain(|subject| !skips(subject));
+    read_drafts(api, inventory, &drafted, complete).await?;
+    if complete {
+        read_histories(inventory);
+    }
+    count_the_rest(api, inventory, complete).await
+}
+
+/// Adds the entries of a target, of the kinds that the source has.
+pub(crate) async fn read_target(
+    api: &Api,
+    target: &mut Inventory,
+    source: &Inventory,
+    complete: bool,
+) -> Result<(), Failure> {
+    let has = |kind| source.entries_of(kind).next().is_some();
+    if has(EntryKind::Kek) {
+        let subjects: BTreeSet<_> = source.entries_of(EntryKind::Dek).map(|(key, _)| &key.scope).collect();
+        read_key_registry(api, target, &|subject| !subjects.contains(subject), complete).await?;
+    }
+    if has(EntryKind::Rule) {
+        read_rules(api, target).await?;
+    }
+    let drafted = source.entries_of(EntryKind::Draft).map(|(key, _)| key.scope.clone()).collect();
+    read_drafts(api, target, &drafted, complete).await?;
+    if complete {
+        read_histories(target);
+    }
+    Ok(())
+}
+
+/// Reads keys and policy. It comes first, since it is what refuses a caller that is no administrator.
+pub(crate) async fn read_access(api: &Api) -> Result<Entries, Failure> {
+    let hint = "--complete needs an authenticated administrator, and access that is neither anonymous nor report-only";
+    let keys = api.call(calls::export_keys()).await;
+    let keys = keys.map_err(|failure| match failure.exit {
+        Exit::Denied => failure.exit.because(format!("{failure}; {hint}")),
+        _ => failure,
+    })?;
+    let policy: Value = api.call(access::policy().read_as()).await?;
+    let keys = keys.iter().map(|key| (EntryKey::of_registry(EntryKind::Key, &key.id), json!(key)));
+    Ok(keys.chain([(EntryKey::policy(), policy)]).map(|(key, value)| sorted(key, value)).collect())
+}
+
+fn sorted(key: EntryKey, mut value: Value) -> (EntryKey, Value) {
+    value.sort_all_objects();
+    (key, value)
+}
+
+/// Takes only the named members, so a key in clear never gets into an entry.
+fn entry(key: EntryKey, answer: &Value, names: &[&str], with_history: bool) -> (EntryKey, Value) {
+    let mut value = members(answer, names);
+    if answer["deleted"] == true {
+        value["deleted"] = true.into();
+    }
+    if with_history {
+        value[HISTORY] = members(answer, &["ts", "createdBy"]);
+    }
+    sorted(key, value)
+}
+
+async fn read_key_registry(
+    api: &Api,
+    inventory: &mut Inventory,
+    skips: &dyn Fn(&Subject) -> bool,
+    with_history: bool,
+) -> Result<(), Failure> {
+    let names = api.list(calls::keks().flag("deleted", true)).await?.unwrap_or_default();
+    let read = async |name: &String| {
+        let answer: Value = api.call(key_registry::kek(name).flag("deleted", true).read_as()).await?;
+        let subjects = api.list(key_registry::dek_subjects(name).flag("deleted", true)).await?;
+        let key = EntryKey::of_registry(EntryKind::Kek, name);
+        let kek = entry(key, &answer, &["name", "kmsType", "kmsKeyId", "kmsProps", "doc", "shared"], with_history);
+        Ok((kek, subjects.unwrap_or_default()))
+    };
+    let mut deks = Vec::new();
+    for ((key, kek), subjects) in api.workers.each("KEKs", &names, read).await? {
+        let (skipped, wanted): (Vec<_>, Vec<_>) = subjects.into_iter().partition(|name| skips(&Subject::parse(name)));
+        inventory.leave_out("DEKs of skipped subjects", skipped.len());
+        deks.extend(wanted.into_iter().map(|subject| (key.name.clone(), subject)));
+        inventory.entries.insert(key, kek);
+    }
+    let read =
+        async |(kek, subject): (String, String)| Ok((read_deks(api, &kek, &subject, with_history).await?, subject));
+    for (versions, subject) in api.workers.each("DEKs", deks, read).await? {
+        if versions.is_empty() {
+            inventory.leave_out(&format!("DEKs of {subject}, which an alias hides"), 1);
+        }
+        inventory.entries.extend(versions);
+    }
+    Ok(())
+}
+
+async fn read_deks(api: &Api, kek: &str, subject: &str, with_history: bool) -> Result<Entries, Failure> {
+    const KEPT: [&str; 4] = ["kekName", "version", "algorithm", "encryptedKeyMaterial"];
+    let (mut entries, scope) = (Vec::new(), Subject::parse(subject));
+    for algorithm in DekAlgorithm::ALL.iter().map(|algorithm| algorithm.name()) {
+        let versions = key_registry::dek_versions(kek, subject).with("algorithm", algorithm).flag("deleted", true);
+        for number in api.numbers(versions).await? {
+            let call = key_registry::dek(kek, subject, number).with("algorithm", algorithm).flag("deleted", true);
+            let answer: Value = api.call(call.read_as()).await?;
+            if Subject::parse(text(&answer["subject"])) == scope {
+                let key = EntryKey::new(EntryKind::Dek, &scope, format!("version {number} of {algorithm} under {kek}"));
+                entries.push(entry(key, &answer, &KEPT, with_history));
+            }
+        }
+    }
+    Ok(entries)
+}
+
+/// Returns whether the registry has content rules at all.
+async fn read_rules(api: &Api, inventory: &mut Inventory) -> Result<bool, Failure> {
+    let call = rules::list().read_as::<Value>();
+    let Some(Value::Array(rules)) = api.find_if_supported(call).await? else { return Ok(false) };
+    let named = |rule: Value| sorted(EntryKey::of_registry(EntryKind::Rule, text(&rule["name"])), rule);
+    inventory.entries.extend(rules.into_iter().map(named));
+    Ok(true)
+}
+
+async fn read_drafts(
+    api: &Api,
+    inventory: &mut Inventory,
+    subjects: &BTreeSet<Subject>,
+    with_history: bool,
+) -> Result<(), Failure> {
+    const KEPT: [&str; 6] = ["draft", "schemaType", "references", "metadata", "ruleSet", "schema"];
+    let read = async |subject: &Subject| {
+        let call = drafts::list(shown(subject));
+        let mut drafts = Vec::new();
+        for listed in api.find_if_supported(call.clone()).await?.unwrap_or_default() {
+            let one = Call::<Value>::new(Method::GET, format!("{}/{}", call.path, listed.draft), None);
+            if Subject::parse(&listed.subject) == *subject
+                && let Some(answer) = api.find(one).await?
+            {
+                let key = EntryKey::new(EntryKind::Draft, subject, listed.draft.to_string());
+                drafts.push(entry(key, &answer, &KEPT, with_history));
+            }
+        }
+        Ok((subject.clone(), drafts))
+    };
+    for (subject, drafts) in api.workers.each("drafts", subjects, read).await? {
+        if inventory.is_alias(&subject) && inventory.catalog.is_some() {
+            inventory.leave_out(&format!("lists of drafts of {subject}, which an alias hides"), 1);
+        }
+        inventory.entries.extend(drafts);
+    }
+    Ok(())
+}
+
+fn read_histories(inventory: &mut Inventory) {
+    let histories = inventory.catalog.as_mut().map(|catalog| std::mem::take(&mut catalog.history)).unwrap_or_default();
+    let known = histories.into_iter().filter(|(key, _)| inventory.versions.contains_key(key));
+    inventory.entries.extend(known.map(|(key, history)| (EntryKey::history_of_version(&key), history)));
+}
+
+async fn count_the_rest(api: &Api, inventory: &mut Inventory, complete: bool) -> Result<(), Failure> {
+    let exporters = api.find_if_supported(Call::<Value>::new(Method::GET, "/exporters", None)).await;
+    match exporters {
+        Ok(list) => inventory.leave_out("exporters", list.as_ref().and_then(Value::as_array).map_or(0, Vec::len)),
+        Err(failure) => drop(inventory.notes.insert(format!("not copied: exporters, if there are any: {failure}"))),
+    }
+    if inventory.left_out.contains_key("exporters") && inventory.catalog.is_some() {
+        inventory.notes.insert("not copied: the records of which clients use which schemas".to_owned());
+    }
+    let Some(catalog) = inventory.catalog.take() else {
+        let timed = inventory.versions.values().filter(|version| version.guid.is_some()).count();
+        inventory.leave_out("times of versions", timed);
+        let hint =
+            "this registry lists neither hidden subjects nor those that have only settings; --also names the latter";
+        inventory.notes.extend((timed > 0).then(|| hint.to_owned()));
+        return Ok(());
+    };
+    inventory.leave_out("subjects that the caller may not read", catalog.hidden_subjects);
+    inventory.leave_out("DEKs that the caller may not read", catalog.hidden_deks);
+    inventory.leave_out("audit events", catalog.events);
+    if !complete {
+        let drafts = inventory.entries_of(EntryKind::Draft).count();
+        inventory.leave_out("times and authors (see --complete)", inventory.versions.len() + drafts);
+        inventory.leave_out("API keys (see --complete)", catalog.keys);
+        let policy = api.respond(&access::policy()).await?;
+        let policy: Value = serde_json::from_slice(policy.body()).unwrap_or_default();
+        let grants = policy["grants"].as_object().map_or(0, serde_json::Map::len);
+        inventory.leave_out(
+            "grants and custom policies (see --complete)",
+            grants + usize::from(!text(&policy["cedar"]).is_empty()),
+        );
+    }
+    inventory.catalog = Some(catalog);
+    Ok(())
+}

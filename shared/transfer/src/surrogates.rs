@@ -1,0 +1,30 @@
+//! Half surrogate pairs. Java and Python store them, but no UTF-8 text can have one.
+
+use std::borrow::Cow;
+
+/// Stands for one until its version is known and can be named. These are noncharacters, which Unicode reserves for such use.
+pub(crate) const MARK: &str = "\u{fdd0}\u{fdef}\u{fdd0}";
+/// What Java writes for one in UTF-8, so the guid of the schema stays.
+pub(crate) const REPLACEMENT: &str = "?";
+
+/// Replaces each escape of half a pair in a JSON text by [`MARK`].
+pub(crate) fn marked(json: &str) -> Cow<'_, str> {
+    if !json.contains("\\ud") && !json.contains("\\uD") {
+        return json.into();
+    }
+    let unit = |at: usize| u16::from_str_radix(json.get(at..at + 6)?.strip_prefix("\\u")?, 16).ok();
+    let (mut text, mut copied, mut at) = (String::new(), 0, 0);
+    while let Some(found) = json.as_bytes().get(at..).and_then(|rest| rest.iter().position(|&byte| byte == b'\\')) {
+        at += found;
+        at += match (unit(at), unit(at + 6)) {
+            (Some(0xD800..=0xDBFF), Some(0xDC00..=0xDFFF)) => 12,
+            (Some(0xD800..=0xDFFF), _) => {
+                text.extend([&json[copied..at], MARK]);
+                copied = at + 6;
+                6
+            }
+            _ => 2,
+        };
+    }
+    if copied == 0 { json.into() } else { (text + &json[copied..]).into() }
+}
