@@ -93,6 +93,15 @@ def terraform() -> None:
     once(folder, " ".join(TERRAFORM), partial(run, *create, folder, *TERRAFORM))
 
 
+def jars(name: str) -> None:
+    """The dependencies of tests/clients/java/NAME/pom.xml."""
+    require("java")
+    require("mvn")
+    folder, pom = TARGET / "jars" / name, ROOT / "tests/clients/java" / name / "pom.xml"
+    copy = ["org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies", "-DincludeScope=runtime"]
+    once(folder, pom.read_text(), partial(run, "mvn", "--batch-mode", "--quiet", "--file", pom, *copy, f"-DoutputDirectory={folder}"))
+
+
 def rust_client() -> None:
     """A workspace of its own: none of what this client needs belongs into the lock file of the deployables."""
     manifest = "tests/clients/rust/Cargo.toml"
@@ -121,8 +130,10 @@ TOOLS: dict[str, Callable[[], None]] = {
     "arm64": arm64,
     "chromium": partial(debian, "chromium", "fonts-inter", "fonts-dejavu-core"),
     "curl": partial(debian, "curl"),
+    "kcat": partial(debian, "kcat"),
     "shellcheck": partial(debian, "shellcheck"),
     "valgrind": partial(debian, "valgrind"),
+    **{f"java-{name}": partial(jars, name) for name in ("client", "broker", "flink")},
     "go": partial(require, "go"),
     "go-client": go_client,
     "rust-client": rust_client,

@@ -1,0 +1,19 @@
+<!-- A Kafka broker with its console consumer. tests/runner/tools.py copies the jars; nothing is built. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>registrar.tests</groupId>
+  <artifactId>broker</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka_2.13</artifactId>
+      <version>4.1.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-tools</artifactId>
+      <version>4.1.1</version>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,19 @@
+<!-- Confluent's Java client is on Maven Central only inside Flink's format. tests/runner/tools.py copies the jars; nothing is built. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>registrar.tests</groupId>
+  <artifactId>client</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-sql-avro-confluent-registry</artifactId>
+      <version>2.1.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-core</artifactId>
+      <version>2.1.0</version>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,27 @@
+"""Java programs with the jars that `tests/runner/tools.py` has fetched, and a closed registry for them."""
+import contextlib
+import os
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from serve.http_client import Http
+from serve.paths import ROOT
+from serve.process import Serve
+
+HERE = Path(__file__).resolve().parent
+JARS = (ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "jars").resolve()
+ANY_PORT = ("--in-memory", "--listen", "127.0.0.1:0")
+
+
+def java(jars, *words, heap="256m"):
+    """These programs run briefly, so the second compiler would only cost time."""
+    return ["java", f"-Xmx{heap}", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8", "-cp", f"{JARS / jars}/*", *words]
+
+
+@contextlib.contextmanager
+def closed_registry(role):
+    """Yields the URL, and `ID:SECRET` of a key with this role."""
+    with Serve(*ANY_PORT, env={"REGISTRAR_PROXIES": "127.0.0.1", "REGISTRAR_GRANTS": '{"proxy:admin": ["administrator"]}'}) as server:
+        key = Http(server.url).post("/x/keys", {"principal": "app", "roles": [role]}, headers={"X-Forwarded-User": "admin"}).json["key"]
+        yield server.url, ":".join(key.split("_")[1:])
