@@ -27,8 +27,17 @@ def accept_code_deploy() -> None:
         }
 
 
+def corrected(template: dict[str, Any], url: str) -> dict[str, Any]:
+    """Outputs must not name a host of AWS, and the reference to a secret is its ARN, where ministack has its name."""
+    text = json.dumps(template).replace(API_HOST, url + "/_aws/execute-api/${Api}")
+    for name, resource in template["Resources"].items():
+        if resource["Type"] == "AWS::SecretsManager::Secret":
+            text = text.replace(json.dumps({"Ref": name}), json.dumps({"Fn::GetAtt": [name, "Arn"]}))
+    return dict(json.loads(text))
+
+
 def correct_transform(url: str) -> None:
-    """SAM's transform needs the values of the parameters, or a changed one publishes no version. Outputs must not name AWS's hosts."""
+    """SAM's transform needs the values of the parameters, or a changed one publishes no version."""
     import samtranslator.translator.transform as sam
     from ministack.services.cloudformation import changesets, engine, handlers
 
@@ -36,9 +45,7 @@ def correct_transform(url: str) -> None:
     transform = sam.transform
 
     def with_values(template: dict[str, Any], _: Any, loader: Any) -> dict[str, Any]:
-        made = transform(template, values.get({}), loader)
-        outputs = json.dumps(made.get("Outputs", {})).replace(API_HOST, url + "/_aws/execute-api/${Api}")
-        return {**made, "Outputs": json.loads(outputs)}
+        return corrected(transform(template, values.get({}), loader), url)
 
     def apply(template: dict[str, Any], provided: Any = None, previous: Any = None, **named: Any) -> Any:
         previous = named.get("previous_params", previous)

@@ -26,7 +26,7 @@ def test_the_example_is_a_valid_event_source_mapping():
     example = json.loads(example)
     shape = botocore.session.get_session().get_service_model("lambda").operation_model("CreateEventSourceMapping").input_shape
     validate_parameters(example, shape)
-    assert check_texts(example, shape) == 9
+    assert check_texts(example, shape) == 10
     # The service requires these, although its model does not.
     registry = example["AmazonManagedKafkaEventSourceConfig"]["SchemaRegistryConfig"]
     assert registry.keys() >= {"EventRecordFormat", "SchemaValidationConfigs"} and "ProvisionedPollerConfig" in example
