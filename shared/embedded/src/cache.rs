@@ -6,6 +6,7 @@ use registrar_store::{ByteCache, Equivalent};
 use smallvec::SmallVec;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 
 /// Partitions share this many gates. A write keeps the other partitions of its gate from being filled, but not from being found.
 const GATES: usize = 4_096;
@@ -36,6 +37,9 @@ pub struct ItemCache {
     answers: ByteCache<KeptQuestion, Option<Item>>,
     gates: Box<[Mutex<Gate>]>,
     dropped: Option<CacheRule>,
+    /// How many writes have begun, and how many have ended.
+    begun: AtomicU64,
+    ended: AtomicU64,
 }
 
 /// Decides whether answers about some partitions may be filled in. Fills and removals hold its lock; hits do not.
@@ -116,7 +120,8 @@ impl Equivalent<KeptQuestion> for Question<'_> {
 impl ItemCache {
     /// An empty cache of up to this many bytes.
     pub fn new(bytes: usize) -> Self {
-        Self { answers: ByteCache::new(bytes), gates: (0..GATES).map(|_| Mutex::default()).collect(), dropped: None }
+        let gates = (0..GATES).map(|_| Mutex::default()).collect();
+        Self { answers: ByteCache::new(bytes), gates, dropped: None, begun: 0.into(), ended: 0.into() }
     }
 
     /// The same cache without a rule. Only for tests that show the purpose of each.
@@ -147,6 +152,7 @@ impl ItemCache {
 
     /// Before a commit: removes what the writes may change, and bars it from being filled.
     pub(crate) fn bar(&self, writes: &[Write]) {
+        self.begun.fetch_add(1, SeqCst);
         for address in changed(writes) {
             let mut gate = lock(self.gate(address.pk.as_bytes()));
             gate.bars += 1;
@@ -166,6 +172,13 @@ impl ItemCache {
             gate.bars -= 1;
             gate.generation += 1;
         }
+        self.ended.fetch_add(1, SeqCst);
+    }
+
+    /// The number of writes so far, unless one is under way.
+    pub(crate) fn quiet(&self) -> Option<u64> {
+        let ended = self.ended.load(SeqCst);
+        (self.begun.load(SeqCst) == ended).then_some(ended)
     }
 
     /// The hasher has no random seed, so that a schedule of the explorer repeats.

@@ -74,6 +74,10 @@ impl Table for Cached {
         self.table.scan(after, limit)
     }
 
+    fn quiet(&self) -> Option<u64> {
+        self.cache.quiet()
+    }
+
     fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
         let (this, transaction) = (self.clone(), Arc::clone(transaction));
         to_its_end(async move { this.barred(&transaction.writes, this.table.commit(&transaction)).await })

@@ -36,6 +36,7 @@ pub use protocol::path::strip_base;
 pub use protocol::reply::Delay;
 pub use protocol::response_headers::ResponseHeaders;
 pub use registrar_api::ErrorCode;
+pub use service::kept::KeptOptions;
 pub use service::options::{Access, HttpOptions, Transport};
 pub use service::route::Route;
 pub use service::web_ui::{Mount, PAGES_PATH, PageOptions, Pages, ServedPages, SigningKey, Standing, Visit};

@@ -13,6 +13,7 @@ mod deleting;
 mod drafts;
 mod error;
 mod foreseen;
+mod kept;
 mod key_registry;
 mod protocol;
 mod reading;
@@ -38,6 +39,7 @@ pub use content_rules::ContentRuleError;
 pub use drafts::{DraftError, MAX_DRAFTS};
 pub use error::{Denied, InvalidMode, InvalidSchema, Limit, Posted, RegistryError};
 pub use foreseen::{AnswerCheck, ForeseenAnswer};
+pub use kept::Replay;
 pub use key_registry::{
     DekChange, DekRequest, DekVersions, KekRequest, KekUpdate, KeyMaterial, KeyProvider, KeyRegistryError, KmsCall,
     KmsError, LocalKeyProvider, ShownDek, ShownKek,

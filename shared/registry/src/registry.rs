@@ -2,10 +2,10 @@
 
 use crate::protocol::SubjectLocks;
 use crate::schema::SchemaCache;
-use crate::{AnswerCheck, Permissions, Precondition, Scheduler, Settings};
+use crate::{AnswerCheck, Permissions, Precondition, Replay, Scheduler, Settings};
 use registrar_store::{Deadline, Store};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 
 /// How many reads of a list of unknown length run side by side.
 pub(crate) const SIDE_BY_SIDE: usize = 16;
@@ -31,6 +31,8 @@ pub struct Registry {
     pub(crate) permissions: Option<Arc<Permissions>>,
     /// `None` unless the request restores a write.
     pub(crate) original: Option<Arc<crate::Original>>,
+    /// `None` unless the answer may be kept.
+    pub(crate) replay: Option<Arc<Mutex<Replay>>>,
     /// `None` if a setting is written whatever its state.
     pub(crate) precondition: Option<Arc<Precondition>>,
 }
@@ -53,6 +55,7 @@ impl Registry {
             answer_check: None,
             permissions: None,
             original: None,
+            replay: None,
             precondition: None,
         }
     }

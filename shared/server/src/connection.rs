@@ -3,8 +3,9 @@
 use crate::long_work::{LongWork, Work};
 use crate::stream::{ClientStream, Socket};
 use crate::tls::Tls;
+use futures_util::future::Either;
 use http_body_util::Full;
-use hyper::body::{Bytes, Incoming};
+use hyper::body::{Body, Bytes, Incoming};
 use hyper::header::{CONNECTION, HeaderValue};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -12,6 +13,7 @@ use hyper::{HeaderMap, Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::server::graceful::GracefulShutdown;
 use registrar_http::{Delay, HttpOptions, HttpService, Peer, Received, Transport};
+use std::future::ready;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -94,9 +96,16 @@ impl Acceptor {
         let instead = Box::new(move |written: &[u8]| with_body(written, &refuse));
         let stream = ClientStream::new(stream, Duration::from_secs(self.transport.write_seconds), instead);
         let acceptor = self.clone();
-        let answer = service_fn(move |mut request: Request<Incoming>| {
-            request.extensions_mut().insert(peer.clone());
-            acceptor.clone().answer(request)
+        let answer = service_fn(move |request: Request<Incoming>| {
+            let is_plain =
+                request.body().is_end_stream() && head_bytes(&request) <= acceptor.transport.max_header_bytes;
+            let (mut parts, body) = request.into_parts();
+            if is_plain && let Some(kept) = acceptor.service.answer_at_once(&parts) {
+                return Either::Left(ready(Ok(kept.map(Full::new))));
+            }
+            parts.extensions.insert(peer.clone());
+            // On the heap, so that a kept answer does not move the state of the long way.
+            Either::Right(Box::pin(acceptor.clone().answer(Request::from_parts(parts, body))))
         });
         let connection = http1::Builder::new()
             .timer(TokioTimer::new())
@@ -112,7 +121,7 @@ impl Acceptor {
         });
     }
 
-    async fn answer(self, request: Request<Incoming>) -> Result<Response<Full<Bytes>>, &'static str> {
+    async fn answer(self, request: Request<Incoming>) -> io::Result<Response<Full<Bytes>>> {
         if head_bytes(&request) > self.transport.max_header_bytes {
             let (status, message) = HEAD_TOO_LONG;
             let mut refused = self.service.error_response(status, message, request.method(), request.headers());
@@ -130,7 +139,7 @@ impl Acceptor {
             self.long_work.run(answered(self.service.clone(), received), restarted, has_body)
         };
         match self.service.within_time_limit(received, work).await {
-            Ok(response) => Ok(delayed(response.ok_or("the process ends")?).await),
+            Ok(response) => Ok(delayed(response.ok_or_else(|| io::Error::other("the process ends"))?).await),
             Err(overdue) => Ok(overdue.map(Full::new)),
         }
     }

@@ -10,6 +10,9 @@ const ENTRY_BYTES: usize = 96;
 /// A guess, from which the cache takes how many evicted keys it remembers.
 const USUAL_BYTES: usize = 2_048;
 
+/// A cache for this many entries is not split.
+const FEW: usize = 32;
+
 /// Values by key. Those that are seldom read make room for new ones.
 pub struct ByteCache<K, V>(Option<Cache<K, (V, usize), ByBytes>>);
 
@@ -26,6 +29,11 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
     /// A cache of up to this many bytes, which it takes as it fills. With 0 it keeps nothing.
     pub fn new(bytes: usize) -> Self {
         Self((bytes > 0).then(|| Cache::with_weighter(bytes.div_ceil(USUAL_BYTES), bytes as u64, ByBytes)))
+    }
+
+    /// As [`ByteCache::new`], for few values that may each take most of it. That one is split by threads, and a value must fit a part.
+    pub fn of_large_values(bytes: usize) -> Self {
+        Self((bytes > 0).then(|| Cache::with_weighter(FEW, bytes as u64, ByBytes)))
     }
 
     /// The value of a key, if it is still there.
@@ -63,6 +71,13 @@ impl<K, V> fmt::Debug for ByteCache<K, V> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_large_value_may_take_most_of_it() {
+        let cache = ByteCache::of_large_values(1_000_000);
+        cache.insert(1, (), 800_000);
+        assert_eq!(cache.get(&1), Some(()));
+    }
 
     #[test]
     fn it_keeps_no_more_than_its_bytes() {

@@ -45,6 +45,7 @@ pub use drafts::items::{Draft, DraftEntry, DraftList, DraftNumber, MAX_DRAFT_BYT
 pub use drafts::plans::{add_draft, remove_draft, take_draft};
 pub use error::StoreError;
 pub use inventory::InventoryItem;
+pub use kept::{ANSWER_LIFETIME, AnswerKind, Grounds, KeepRule, SETTLING};
 pub use key_registry::{DekItem, KekItem, MAX_DEK_BYTES, remove_kek, set_deks, set_kek};
 pub use keyring::{DataKey, KeyError, Keyring};
 pub use layout::{LAYOUT, Layout};

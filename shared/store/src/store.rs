@@ -1,6 +1,7 @@
 //! The handle on the table.
 
 use crate::access::Proviso;
+use crate::kept::{Keeper, Trace};
 use crate::protocol::deadline::Deadline;
 use crate::protocol::guards::ProtocolGuard;
 use crate::schemas::body::Bodies;
@@ -19,7 +20,7 @@ const TIME_WITHOUT_REQUEST: TimeLimit = TimeLimit::Within(Duration::from_secs(30
 /// With this many pins, a permanent delete still has fewer than 100 actions.
 pub const MAX_PINS_PER_COMMIT: usize = 40;
 
-/// The table. Cheap to clone; holds nothing that a write could make untrue.
+/// The table. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Store {
     pub(crate) shared: Arc<Shared>,
@@ -27,6 +28,8 @@ pub struct Store {
     pub(crate) deadline: Deadline,
     /// `None` unless the authorization of the request is still to be confirmed.
     pub(crate) proviso: Option<Arc<Proviso>>,
+    /// `None` unless the answer of the request may be kept.
+    pub(crate) trace: Option<Arc<Trace>>,
     /// `None` if changes leave no audit events.
     pub(crate) author: Option<Arc<Author>>,
 }
@@ -40,6 +43,8 @@ pub(crate) struct Shared {
     pub(crate) ids: IdRange,
     pub(crate) bodies: Arc<Bodies>,
     pub(crate) configs: Arc<Configs>,
+    /// `None` if the process keeps no answers.
+    pub(crate) keeper: Option<Arc<Keeper>>,
     /// Whether a commit has changed the census since that was last asked.
     pub(crate) has_counted: Arc<AtomicBool>,
     /// Whether the table had layout 2 when that was last read. A commit checks it, so a wrong guess only costs an attempt.
@@ -65,6 +70,7 @@ impl Store {
                 ids,
                 bodies,
                 configs,
+                keeper: None,
                 has_counted: Arc::default(),
                 saw_previous_layout: Arc::default(),
                 exact_hash,
@@ -73,6 +79,7 @@ impl Store {
             }),
             deadline,
             proviso: None,
+            trace: None,
             author: None,
         }
     }

@@ -82,6 +82,29 @@ impl GateOptions {
         }
     }
 
+    /// The key of a request that [`GateOptions::proof`] would find, if that needs no waiting. `None` for all other requests.
+    pub(super) fn key_at_once(&self, parts: &Parts) -> Option<Proof> {
+        let is_named = parts.extensions.get::<Peer>().is_some_and(|peer| peer.principal.is_some());
+        if self.mode != Some(AccessMode::Keys) || is_named {
+            return None;
+        }
+        let key = match (single(&parts.headers, "authorization").ok()?, single(&parts.headers, "x-api-key").ok()?) {
+            (None, Some(key)) => ApiKey::parse(key),
+            (Some(value), None) => match value.split_once(' ')? {
+                ("Bearer", token) => ApiKey::parse(token),
+                ("Basic", encoded) => {
+                    let mut decoded = [0; 96];
+                    let length = STANDARD.decode_slice(encoded, &mut decoded).ok()?;
+                    let (user, password) = str::from_utf8(&decoded[..length]).ok()?.split_once(':')?;
+                    ApiKey::of_basic(user, password)
+                }
+                _ => None,
+            },
+            _ => None,
+        };
+        key.map(Proof::Key)
+    }
+
     /// A session counts in every mode: no gateway names the people who use the pages.
     fn of_visitor(&self, visitor: &Visitor) -> Result<Proof, Failure> {
         let has_gateway = matches!(self.mode, Some(AccessMode::Iam | AccessMode::Authorizer));

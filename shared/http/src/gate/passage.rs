@@ -11,7 +11,7 @@ use crate::protocol::{path, request_id};
 use http::request::Parts;
 use registrar_access::{AuthMethod, Principal};
 use registrar_registry::{Forbidden, Permissions, Registry, RegistryError};
-use registrar_store::{ByteCache, Deadline, KeyId, ProtocolStep, Store, TimeLimit};
+use registrar_store::{AccessItems, ByteCache, Deadline, KeyId, ProtocolStep, Store, TimeLimit};
 use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -71,6 +71,20 @@ impl Gate {
             return self.finish(judged, Some(why), parts, registry.store()).await;
         }
         Err(self.turn_away(refusal, parts, registry.store()))
+    }
+
+    /// Lets a known key through without a read, if `accepts` does. That gets the items that it has to confirm. `None` leaves the
+    /// request to [`Gate::pass`], which also gives every refusal.
+    pub(crate) fn pass_at_once(
+        &self,
+        parts: &Parts,
+        now: u64,
+        accepts: impl FnOnce(&Caller, Option<&AccessItems>) -> bool,
+    ) -> Option<Caller> {
+        let caller = self.callers.remembered(&self.options.key_at_once(parts)?, &self.options, now)?;
+        let is_use_noted = self.next_notes.get(&caller.items.key.as_ref()?.id).is_some_and(|next| now < next);
+        let unconfirmed = (self.options.cache_seconds == 0).then_some(&*caller.items);
+        (is_use_noted && accepts(&caller, unconfirmed) && self.limit(&caller, parts, now).is_ok()).then_some(caller)
     }
 
     /// Checks only the credentials, so that the body of a stranger takes no memory.

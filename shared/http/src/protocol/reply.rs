@@ -15,6 +15,7 @@ use http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 use registrar_api::ErrorBody;
 use registrar_metrics::{Label, Metric};
 use registrar_registry::SettingStamp;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime};
 
 /// An extension of a response: a server holds it back for this long. The service does not wait, since that would take the place
@@ -48,6 +49,8 @@ pub(crate) struct Reply {
     is_secret: bool,
     delay: Option<Delay>,
     body: Bytes,
+    /// For a reply that is kept: its body compressed, once a client has asked for that.
+    compressed: Option<Arc<OnceLock<Option<Bytes>>>>,
 }
 
 impl Reply {
@@ -71,6 +74,7 @@ impl Reply {
             is_secret: false,
             delay: None,
             body,
+            compressed: None,
         }
     }
 
@@ -111,6 +115,18 @@ impl Reply {
     /// The length of the body in bytes.
     pub(crate) fn len(&self) -> usize {
         self.body.len()
+    }
+
+    /// A copy that is sent many times. `None` if it has a cursor, which is for one caller.
+    pub(crate) fn for_keeping(&self) -> Option<Self> {
+        let compressed = (self.body.len() >= encoding::MIN_BYTES).then(Arc::default);
+        // The buffer of the body may be much larger than the body.
+        self.link.is_none().then(|| Self { body: Bytes::copy_from_slice(&self.body), compressed, ..self.clone() })
+    }
+
+    /// The most bytes that it has on the heap.
+    pub(crate) fn memory(&self) -> usize {
+        self.body.len() * if self.compressed.is_some() { 2 } else { 1 }
     }
 
     pub(crate) fn allow(self, methods: String) -> Self {
@@ -203,7 +219,9 @@ impl Reply {
                 add(&mut headers, VARY, HeaderValue::from_static("accept-encoding"));
             }
             let wanted = encoding::accepts_gzip(&parts.headers);
-            if let Some(compressed) = wanted.then(|| encoding::gzip(&body)).flatten() {
+            let gzip = || encoding::gzip(&body);
+            let compress = || self.compressed.as_ref().map_or_else(gzip, |kept| kept.get_or_init(gzip).clone());
+            if let Some(compressed) = wanted.then(compress).flatten() {
                 headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
                 body = compressed;
             }

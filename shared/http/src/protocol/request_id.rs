@@ -1,7 +1,7 @@
 //! The id of a request (rest-api.md §1.2), returned with every answer.
 
 use http::{HeaderMap, HeaderName, HeaderValue};
-use uuid::Builder;
+use uuid::{Builder, Uuid};
 
 /// The header that carries it.
 pub(crate) const NAME: HeaderName = HeaderName::from_static("x-request-id");
@@ -24,7 +24,8 @@ pub(crate) fn text(headers: &HeaderMap) -> String {
 fn random() -> HeaderValue {
     let uuid = Builder::from_random_bytes(fastrand::u128(..).to_be_bytes()).into_uuid();
     // Hex digits and dashes are always a header value.
-    HeaderValue::try_from(uuid.to_string()).unwrap_or(HeaderValue::from_static("none"))
+    HeaderValue::from_str(uuid.hyphenated().encode_lower(&mut Uuid::encode_buffer()))
+        .unwrap_or(HeaderValue::from_static("none"))
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! The input of a handler and its answer.
 
+use super::kept::KeptAnswers;
 use super::route::Route;
 use super::router::Router;
 use crate::HttpOptions;
@@ -48,6 +49,8 @@ pub(crate) struct Shared {
     pub(crate) in_flight: InFlight,
     /// `None` if the registry is open.
     pub(crate) gate: Option<Gate>,
+    /// `None` if no answers are kept.
+    pub(crate) kept: Option<KeptAnswers>,
     pub(crate) readiness: Readiness,
 }
 

@@ -3,6 +3,7 @@
 mod body;
 pub(crate) mod call;
 mod for_web_ui;
+pub(crate) mod kept;
 pub(crate) mod options;
 pub(crate) mod route;
 pub(crate) mod router;
@@ -22,13 +23,14 @@ use crate::protocol::refusal::Refusal;
 use crate::protocol::reply::Reply;
 use crate::protocol::{caching, context_prefix, cursor, media_type, path, request_id};
 use crate::telemetry::Watch;
-use crate::{Access, HttpOptions, Visitor};
+use crate::{Access, HttpOptions, KeptOptions, Visitor};
 use bytes::{Buf, Bytes};
 use call::{Answered, Call, Endpoints, Readiness, Shared};
 use futures_util::FutureExt;
 use http::request::Parts;
 use http::{HeaderMap, Method, Request, Response, StatusCode};
 use http_body_util::BodyExt;
+use kept::KeptAnswers;
 use registrar_registry::{LIGHT_BYTES, Registry, RegistryError};
 use registrar_store::{Deadline, TimeLimit};
 use route::Route;
@@ -67,8 +69,20 @@ impl HttpService {
         let in_flight = InFlight::new(options.max_bytes_in_flight);
         let gate = (!options.gate.is_open())
             .then(|| Gate::new(&options.gate, options.access == Access::All && !options.replica));
+        let kept = KeptAnswers::new(&options);
+        let KeptOptions { staleness, dropped, .. } = options.kept;
+        let registry =
+            registry.with_store(|store| if kept.is_some() { store.keeping_answers(staleness, dropped) } else { store });
         Self {
-            shared: Arc::new(Shared { registry, options, endpoints, in_flight, gate, readiness: Readiness::default() }),
+            shared: Arc::new(Shared {
+                registry,
+                options,
+                endpoints,
+                in_flight,
+                gate,
+                kept,
+                readiness: Readiness::default(),
+            }),
         }
     }
 
@@ -227,7 +241,7 @@ impl HttpService {
             let (routed, body) = (&routed, &body);
             async move {
                 match routed {
-                    Ok(routed) => self.run(routed, parts, body, registry, caller).await,
+                    Ok(routed) => self.recall_or_run(routed, parts, body, registry, caller).await,
                     Err(reply) => Ok(Reply::clone(reply)),
                 }
             }
@@ -283,11 +297,7 @@ impl HttpService {
         caller: Option<Caller>,
     ) -> Result<Reply, Failure> {
         let route = routed.route;
-        let takes_body = matches!(route.method, Method::POST | Method::PUT);
-        if takes_body && !body.is_empty() && !media_type::is_read(&parts.headers) {
-            return Err(Failure::UnsupportedMediaType);
-        }
-        let media_type = media_type::negotiate(&parts.headers).ok_or(Failure::NotAcceptable)?;
+        let media_type = media_type_for(route, parts, body)?;
         if route.writes {
             registry = self.shared.options.audit.authored(registry, route.about.id, caller.as_ref(), &parts.headers);
         }
@@ -392,6 +402,15 @@ struct Routed {
 struct RequestTarget {
     segments: Vec<String>,
     context: Option<ContextPrefix>,
+}
+
+/// The media type of the answer, unless the request is refused for its types.
+fn media_type_for(route: &Route, parts: &Parts, body: &[u8]) -> Result<&'static str, Failure> {
+    let takes_body = matches!(route.method, Method::POST | Method::PUT);
+    if takes_body && !body.is_empty() && !media_type::is_read(&parts.headers) {
+        return Err(Failure::UnsupportedMediaType);
+    }
+    media_type::negotiate(&parts.headers).ok_or(Failure::NotAcceptable)
 }
 
 fn panic_text(panic: &(dyn Any + Send)) -> String {

@@ -3,7 +3,7 @@
 use crate::audit::AuditOptions;
 use crate::protocol::pagination::Limits;
 use crate::protocol::reply::ReplyOptions;
-use crate::{AllowedOrigins, CodecOptions, GateOptions, PageOptions, ResponseHeaders, Telemetry};
+use crate::{AllowedOrigins, CodecOptions, GateOptions, KeptOptions, PageOptions, ResponseHeaders, Telemetry};
 use registrar_settings::{Values, declared};
 
 /// Which routes a service offers.
@@ -29,6 +29,8 @@ pub struct HttpOptions {
     pub audit: AuditOptions,
     /// The log of requests, and traces.
     pub telemetry: Telemetry,
+    /// The answers that are kept.
+    pub kept: KeptOptions,
     /// Whether the table is a replica of another region's. Then every write is refused.
     pub replica: bool,
     /// Prefix in front of every path: empty, or with a slash in front and without one at the end.
@@ -101,6 +103,7 @@ impl HttpOptions {
             gate: GateOptions::new(values),
             audit: AuditOptions::new(values),
             telemetry: Telemetry::default(),
+            kept: KeptOptions::default(),
             replica: values.get(&declared::REGISTRAR_REPLICA),
             base_path: values.get(&declared::REGISTRAR_BASE_PATH),
             max_body_bytes: values.get(&declared::REGISTRAR_MAX_BODY_BYTES),

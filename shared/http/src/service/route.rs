@@ -33,6 +33,8 @@ pub struct Route {
     pub(crate) uses_table: bool,
     /// Whether a setting may give its answers a `max-age`.
     pub(crate) may_age: bool,
+    /// Whether this process may keep its answers.
+    pub(crate) is_keepable: bool,
     /// Whether its answers are `no-store`.
     pub(crate) is_unkept: bool,
     /// Whether its answers have the headers of `state_headers`.
@@ -137,6 +139,7 @@ impl Route {
             errors: &[],
             uses_table: true,
             may_age: false,
+            is_keepable: false,
             is_unkept: false,
             tells_state: false,
             is_secret: false,
@@ -198,6 +201,12 @@ impl Route {
     /// A setting may give its answers a `max-age`.
     pub(crate) const fn may_age(mut self) -> Self {
         self.may_age = true;
+        self
+    }
+
+    /// This process may keep those of its answers that the operation vouches for. They depend on no header.
+    pub(crate) const fn keepable(mut self) -> Self {
+        self.is_keepable = true;
         self
     }
 

@@ -1,6 +1,7 @@
 //! The right to read a schema by its id: on the context, or by a readable subject that uses it.
 
 use super::sieve::CANDIDATES;
+use crate::kept::RightsTest::Forbid;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_model::{ContextName, NamePattern, SchemaId};
@@ -13,8 +14,10 @@ impl Registry {
     /// Refuses a request by id for the context that it names. By subject, only a `forbid` counts here.
     pub(crate) fn demand_ids(&self, context: &ContextName) -> Result<(), RegistryError> {
         let resource = Resource::Context(context);
-        let is_forbidden =
-            || self.permissions().is_some_and(|permissions| permissions.rights.forbid(Action::ReadById, resource));
+        let is_forbidden = || {
+            self.permissions()
+                .is_some_and(|permissions| self.ask(&permissions.rights, Forbid, Action::ReadById, resource))
+        };
         if self.settings.ids_by_subject && !is_forbidden() { Ok(()) } else { self.demand(Action::ReadById, resource) }
     }
 
@@ -48,6 +51,7 @@ impl Registry {
 
     async fn search_usages(&self, context: &ContextName, id: SchemaId) -> Result<Option<Usage>, StoreError> {
         let Some(rights) = self.permissions().map(|permissions| &permissions.rights) else { return Ok(None) };
+        self.answers_this_caller_only();
         let limit = if rights.own.is_some() { CANDIDATES } else { 1 };
         for names in rights.candidates(context).iter().rev().take(MOST_PATTERNS) {
             let usages = self.store.last_usages(context, id, names, limit).await?;

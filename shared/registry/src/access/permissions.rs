@@ -1,5 +1,6 @@
 //! The rights of the caller of one request.
 
+use crate::kept::RightsTest::Allow;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, AuthMethod, Resource, Rights, Role};
 use registrar_model::{ContextName, NamePattern, Subject};
@@ -81,7 +82,7 @@ impl Registry {
 
     /// The verdict, enforced or not.
     pub(crate) fn has_right(&self, action: Action, resource: Resource<'_>) -> bool {
-        self.permissions().is_none_or(|permissions| permissions.rights.allow(action, resource))
+        self.permissions().is_none_or(|permissions| self.ask(&permissions.rights, Allow, action, resource))
     }
 
     pub(super) fn enforced(&self) -> Option<&Rights> {
@@ -94,11 +95,12 @@ impl Registry {
     }
 
     pub(crate) fn shows(&self, action: Action, resource: Resource<'_>) -> bool {
-        self.enforced().is_none_or(|rights| rights.allow(action, resource))
+        self.enforced().is_none_or(|rights| self.ask(rights, Allow, action, resource))
     }
 
     /// The names of a context that a list has to read.
     pub(crate) fn candidates(&self, context: &ContextName) -> Vec<NamePattern> {
+        self.answers_this_caller_only();
         self.enforced().map_or_else(|| vec![NamePattern::ALL], |rights| rights.candidates(context))
     }
 

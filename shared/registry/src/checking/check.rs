@@ -9,7 +9,7 @@ use crate::{CheckOptions, Disabled, InvalidSchema, Registry, RegistryError, Sche
 use registrar_formats::Strictness;
 use registrar_metrics::{Label, Metric};
 use registrar_model::{Level, SchemaType, Subject, VersionSpec};
-use registrar_store::{Key, VersionRow};
+use registrar_store::{AnswerKind, Key, VersionRow};
 
 impl Registry {
     /// Checks a schema against all live versions, as a registration would. An unknown subject accepts anything. The verdict
@@ -24,6 +24,7 @@ impl Registry {
         self.check_alias(subject, &state.head)?;
         let config = state.effective(&self.settings);
         let (candidate, broken) = Box::pin(self.posted(&state, &request, options)).await?;
+        let has_versions = state.head.live > 0;
         let mut read = Some(state);
         let earlier_versions = self.retry("check compatibility", || {
             let read = read.take();
@@ -36,7 +37,8 @@ impl Registry {
                 self.earlier_versions(&state, config).await
             }
         });
-        self.verdict(subject, &candidate, broken, earlier_versions.await?, &config).await
+        let verdict = self.verdict(subject, &candidate, broken, earlier_versions.await?, &config).await?;
+        Ok(self.keepable_if(has_versions, verdict))
     }
 
     /// Checks a schema against one live version, whatever the level says about others.
@@ -57,7 +59,16 @@ impl Registry {
         }
         let config = state.effective(&self.settings);
         let (candidate, broken) = Box::pin(self.posted(&state, &request, options)).await?;
-        self.verdict(subject, &candidate, broken, row.into_iter().collect(), &config).await
+        let verdict = self.verdict(subject, &candidate, broken, row.into_iter().collect(), &config).await?;
+        Ok(self.keepable_if(state.head.live > 0, verdict))
+    }
+
+    /// A verdict about a subject without versions says that something was not found, so it is not kept.
+    fn keepable_if(&self, has_versions: bool, verdict: Verdict) -> Verdict {
+        if has_versions {
+            self.store.answers_with(AnswerKind::Content);
+        }
+        verdict
     }
 
     /// Settings and one live version, in one round trip unless the latest has to be read again.
@@ -110,7 +121,7 @@ impl Registry {
     ) -> Result<Verdict, RegistryError> {
         let Conflict { messages, advice } =
             self.incompatibilities(subject, candidate, earlier_versions, config).await?;
-        count_verdict(config.level, messages.is_empty());
+        self.count_check(config.level, messages.is_empty());
         let messages: Vec<_> = broken.into_iter().chain(messages).collect();
         Ok(Verdict { is_compatible: messages.is_empty(), messages, advice })
     }

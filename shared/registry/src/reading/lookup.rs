@@ -7,7 +7,7 @@ use crate::schema::{Among, ContentRead, FoundVersion, IncomingSchema, Normalize,
 use crate::{Disabled, LookupOptions, Registry, RegistryError, SchemaRequest, VersionedSchema};
 use registrar_model::{NamePattern, SchemaId, Subject};
 use registrar_store::table::limits::MAX_READS;
-use registrar_store::{Head, Key, ProtocolStep};
+use registrar_store::{AnswerKind, Head, Key, ProtocolStep};
 
 impl Registry {
     /// The version of a subject that has this content. A subject that names no context is also looked for in the other
@@ -23,7 +23,12 @@ impl Registry {
         let error = match Box::pin(self.lookup_in(subject, &request, options, asked)).await {
             Err(error @ (RegistryError::SubjectNotFound(_) | RegistryError::SchemaNotFound)) => error,
             Err(error) => return Err(Box::pin(self.aliased_or(subject, error)).await),
-            found => return found,
+            Ok(found) => {
+                if !options.deleted {
+                    self.store.answers_with(AnswerKind::Content);
+                }
+                return Ok(found);
+            }
         };
         let (other, request) = (&self.without_aliases(), &request);
         let look = |named_so| async move {

@@ -4,8 +4,8 @@ use super::render::qualify;
 use crate::retry::{Stop, confirm};
 use crate::{IdQuery, Registry, RegistryError, SchemaById};
 use futures_util::future::try_join;
-use registrar_model::{ContextName, DatedState, Guid, SchemaId, Subject};
-use registrar_store::{Head, Key, ProtocolStep, SchemaItem, StoreError, Usage};
+use registrar_model::{ContextName, DatedState, Guid, SchemaId, Sha256Hash, Subject};
+use registrar_store::{AnswerKind, Head, Key, ProtocolStep, SchemaItem, StoreError, Usage};
 use std::collections::BTreeMap;
 use std::pin::pin;
 
@@ -64,6 +64,8 @@ struct ToldRow {
     written: Option<u64>,
     deleted: Option<bool>,
     state: DatedState,
+    /// The id and the content of the version, if it is live. They may differ from the usage that was read before.
+    live_with: Option<(SchemaId, Sha256Hash)>,
 }
 
 impl Registry {
@@ -79,6 +81,9 @@ impl Registry {
             }
         };
         let (row, max_id) = try_join(pin!(self.told_row(usage.as_ref(), head)), max_id).await?;
+        if row.live_with == Some((id, schema.hash)) && !query.fetch_max_id {
+            self.store.answers_with(AnswerKind::Id);
+        }
         let mut content = schema.content;
         let tagged = self.tagged(scope.context(), &content, &query.find_tags).await?;
         self.render(scope.context(), &mut content, &query.format).await?;
@@ -157,7 +162,8 @@ impl Registry {
         let (head, row) = (head.map_or_else(|| fetched.head(subject), Ok)?, fetched.version(subject, *version)?);
         let written = row.as_ref().map_or(*written, |row| row.written);
         let state = row.as_ref().map(|row| row.state).unwrap_or_default();
-        Ok(ToldRow { written: Some(written), state, deleted: Some(!row.is_some_and(|row| row.is_live(&head))) })
+        let live_with = row.filter(|row| row.is_live(&head)).map(|row| (row.id, row.hash));
+        Ok(ToldRow { written: Some(written), state, deleted: Some(live_with.is_none()), live_with })
     }
 
     /// The schema and its usage, read now unless they are given. Overtaken if the id has no user, except in the last read.
@@ -208,6 +214,10 @@ impl Registry {
             let scope = IdScope::Context(context);
             let (Some(schema), usage) = self.schema_and_usage(&scope, id).await? else { continue };
             let row = self.told_row(self.readable_usage(id, usage).await?.as_ref(), None).await?;
+            // A registration in an earlier context would take the place of this one.
+            if row.live_with == Some((id, schema.hash)) && scope.context().is_default() {
+                self.store.answers_with(AnswerKind::Id);
+            }
             let mut content = schema.content;
             self.render(scope.context(), &mut content, format).await?;
             return Ok(SchemaById {

@@ -6,7 +6,7 @@ use super::render::qualify;
 use crate::retry::{Stop, confirm};
 use crate::{Disabled, Registry, RegistryError, VersionOptions, VersionedSchema};
 use registrar_model::{Subject, Version, VersionSpec};
-use registrar_store::{Head, Key, ProtocolStep, VersionRow};
+use registrar_store::{AnswerKind, Head, Key, ProtocolStep, VersionRow};
 
 impl Registry {
     /// One version. `latest` is the highest live one that is not disabled, whatever `deleted` says. A subject that names no
@@ -19,6 +19,11 @@ impl Registry {
     ) -> Result<VersionedSchema, RegistryError> {
         let error = match self.version_in(subject, version, options).await {
             Err(error @ (RegistryError::SubjectNotFound(_) | RegistryError::VersionNotFound(_))) => error,
+            Ok(found) if found.deleted == Some(false) => {
+                let is_latest = version == VersionSpec::Latest;
+                self.store.answers_with(if is_latest { AnswerKind::Latest } else { AnswerKind::Version });
+                return Ok(found);
+            }
             other => return other,
         };
         let other = &self.without_aliases();

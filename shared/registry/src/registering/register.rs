@@ -11,7 +11,7 @@ use crate::{ForeseenAnswer, RegisterOptions, Registered, Registry, RegistryError
 use registrar_access::{Action, Resource};
 use registrar_model::{SchemaId, Subject};
 use registrar_settings::declared::REGISTRAR_REJECT_EMPTY_SUBJECT;
-use registrar_store::{ProtocolStep, VersionRow};
+use registrar_store::{AnswerKind, ProtocolStep, VersionRow};
 
 impl Registry {
     /// Registers a schema, or answers the version that already has its content. When this returns, the schema is stored under
@@ -125,6 +125,7 @@ impl Registry {
             self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
             if let Some(existing) = self.existing_version(&read, request, resolved, options).await? {
                 self.confirm_latest(resolved).await?;
+                self.store.answers_with(AnswerKind::Content);
                 return Ok(existing);
             }
         }

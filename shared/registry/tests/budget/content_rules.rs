@@ -21,7 +21,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
 
     let small = rule("small", ContentRuleType::MaxSize, r#"{"max_bytes":2000}"#);
     bench
-        .row("add a content rule", budget(2, 1.0, 32.0), registry.set_content_rule(None, &small, false))
+        .row("add a content rule", budget(2, 1.0, 64.0), registry.set_content_rule(None, &small, false))
         .await
         .unwrap();
     bench.row("list content rules", budget(1, 1.0, 0.0), registry.content_rules()).await.unwrap();
@@ -38,7 +38,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     bench
         .row(
             "replace a content rule by one of 1 KB",
-            budget(2, 1.0, 36.0),
+            budget(2, 1.0, 68.0),
             registry.set_content_rule(None, &large, true),
         )
         .await
@@ -50,7 +50,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
         .unwrap();
     bench.row("register version 4 under large rules", new, register(&cold, "s", text(3))).await.unwrap();
     bench
-        .row("delete a content rule", budget(3, 2.0, 36.0), registry.delete_content_rule(None, "small"))
+        .row("delete a content rule", budget(3, 2.0, 68.0), registry.delete_content_rule(None, "small"))
         .await
         .unwrap();
 

@@ -272,7 +272,7 @@ async fn aliases(table: TestTable) -> Vec<Row> {
     let update = ConfigUpdate { alias: Update::Set("s".to_owned()), ..ConfigUpdate::default() };
     let name = subject("a");
     let set = registry.set_config(Some(&name), update);
-    bench.row("make a subject an alias", budget(2, 2.0, 6.0), set).await.unwrap();
+    bench.row("make a subject an alias", budget(2, 2.0, 8.0), set).await.unwrap();
     let options = VersionOptions::default();
     let seen = bench.row(
         "GET latest of an alias",
@@ -333,7 +333,7 @@ async fn contexts(table: TestTable) -> Vec<Row> {
     let full = subject(":.a:s");
     let refused = registry.delete_context(full.context());
     bench.row("delete a context that is not empty", budget(1, 7.0, 0.0), refused).await.unwrap_err();
-    bench.row("delete a context", budget(4, 11.0, 38.0), registry.delete_context(context)).await.unwrap();
+    bench.row("delete a context", budget(4, 11.0, 70.0), registry.delete_context(context)).await.unwrap();
     assert_eq!(registry.contexts().await.unwrap().len(), 2);
     bench.rows
 }
@@ -382,7 +382,7 @@ async fn associations(table: TestTable) -> Vec<Row> {
     bench.row(label, budget(14, 24.0, 44.0), associate(&registry, &strong)).await.unwrap();
     assert_eq!(registry.versions(&subject(&own_subject("u")), VersionFilter::default()).await.unwrap(), [1]);
     let gone = registry.delete_associations("u", &[], None, true, false);
-    bench.row("delete an association and its subject", budget(8, 8.0, 44.0), gone).await.unwrap();
+    bench.row("delete an association and its subject", budget(8, 8.0, 46.0), gone).await.unwrap();
     bench.rows
 }
 
@@ -399,7 +399,7 @@ async fn subject_delete(table: TestTable, versions: usize) -> Vec<Row> {
 
     let delete = registry.delete_subject(&name, false);
     let label = format!("soft-delete a subject of {versions} versions ({of_versions} RRU of rows)");
-    let gone = bench.row(&label, budget(3, 2.0 + of_versions, 10.0), delete).await.unwrap();
+    let gone = bench.row(&label, budget(3, 2.0 + of_versions, 12.0), delete).await.unwrap();
     assert_eq!(gone.len(), versions);
     assert!(registry.versions(&name, VersionFilter::default()).await.is_err());
     bench.rows

@@ -3,6 +3,7 @@
 
 use super::keys::KEY_COPIES;
 use super::{Epoch, KeyId, KeyItem};
+use crate::kept::{Moment, ReadAt};
 use crate::table::{Address, Found, Item, Range};
 use crate::{COPIES, Key, ProtocolStep, Store, StoreError};
 use futures_util::future::try_join;
@@ -19,11 +20,14 @@ pub struct AccessItems {
     id: Option<KeyId>,
     /// Equal for all copies.
     found: Vec<Found>,
+    /// When they were last known to be current.
+    pub(crate) read: ReadAt,
 }
 
 #[derive(Debug)]
 pub(crate) struct Proviso {
     expected: Arc<AccessItems>,
+    began: Moment,
     is_being_read: AtomicBool,
     /// The first read decides, so a request that has written is never started again.
     holds: OnceLock<bool>,
@@ -31,24 +35,30 @@ pub(crate) struct Proviso {
 
 impl Proviso {
     fn settle(&self, found: &[Found]) -> bool {
-        *self.holds.get_or_init(|| found == self.expected.found)
+        let is_unchanged = found == self.expected.found;
+        if is_unchanged {
+            self.expected.read.renew(self.began);
+        }
+        *self.holds.get_or_init(|| is_unchanged)
     }
 }
 
 impl Store {
     /// Reads the epoch and a key, in one round trip.
     pub async fn access_items(&self, id: Option<KeyId>) -> Result<AccessItems, StoreError> {
+        let read = ReadAt::new(self.moment());
         let found = self.read_addresses(&self.any_copies(id), self.consistency()).await?;
         let mut items = found.iter().cloned().map(Found::into_item);
         let epoch = Epoch::decode(items.next().flatten().as_ref())?;
         let key = items.next().flatten().as_ref().map(KeyItem::decode).transpose()?;
-        Ok(AccessItems { epoch, key, id, found })
+        Ok(AccessItems { epoch, key, id, found, read })
     }
 
     /// The same table for a request that was permitted by these items. Its answer counts only if [`Store::proviso_holds`].
     #[must_use]
     pub fn provided(self, expected: Arc<AccessItems>) -> Self {
-        let proviso = Proviso { expected, is_being_read: AtomicBool::new(false), holds: OnceLock::new() };
+        let proviso =
+            Proviso { expected, began: self.moment(), is_being_read: AtomicBool::new(false), holds: OnceLock::new() };
         Self { proviso: Some(Arc::new(proviso)), ..self }
     }
 
@@ -62,7 +72,21 @@ impl Store {
             .settle(&Box::pin(self.read_addresses(&self.any_copies(proviso.expected.id), self.consistency())).await?))
     }
 
+    pub(crate) fn provided_items(&self) -> Option<&AccessItems> {
+        self.proviso.as_ref().map(|proviso| &*proviso.expected)
+    }
+
+    /// The items are confirmed without a read of their own.
+    pub(crate) fn accept_proviso(&self) {
+        if let Some(proviso) = &self.proviso {
+            proviso.holds.get_or_init(|| true);
+        }
+    }
+
     pub(crate) async fn before_write(&self) -> Result<(), StoreError> {
+        if let Some(trace) = &self.trace {
+            trace.note_write();
+        }
         go_on_if(!self.enabled(ProtocolStep::AccessBeforeWrite) || self.proviso_holds().await?)
     }
 

@@ -191,6 +191,9 @@ impl Store {
     }
 
     pub(crate) fn query(&self, range: Range) -> impl Future<Output = Result<Vec<Item>, StoreError>> {
+        if let Some(trace) = &self.trace {
+            trace.note_range(&range);
+        }
         match self.unread_proviso() {
             Some(_) => Either::Left(Box::pin(self.query_with_proviso(range))),
             None => Either::Right(self.read_range(range)),

@@ -129,6 +129,14 @@ impl Store {
     }
 
     pub(crate) fn read_batch(&self, addresses: &[Address]) -> impl Future<Output = Result<Vec<Found>, StoreError>> {
+        match &self.trace {
+            Some(trace) => Either::Left(Box::pin(self.read_traced(trace, addresses))),
+            None => Either::Right(self.read_provided(addresses)),
+        }
+    }
+
+    /// The first read of a request takes the items of its proviso along.
+    pub(crate) fn read_provided(&self, addresses: &[Address]) -> impl Future<Output = Result<Vec<Found>, StoreError>> {
         let has_room = addresses.len() + 2 <= limits::MAX_READS;
         match has_room.then(|| self.unread_proviso()).flatten() {
             Some(proviso) => Either::Left(Box::pin(self.read_with(proviso, addresses))),

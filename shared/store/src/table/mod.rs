@@ -47,6 +47,12 @@ pub trait Table: Send + Sync + fmt::Debug {
         Box::pin(async { Err(StoreError::Refused("this table cannot be scanned".to_owned()).into()) })
     }
 
+    /// A number that is the same twice only if nothing was written in between. `None` during a write, and always if other processes
+    /// can write. It is no call.
+    fn quiet(&self) -> Option<u64> {
+        None
+    }
+
     /// Begins to make the table, unless it exists. An embedded table exists once it is open.
     fn create(&self) -> Call<'_, ()> {
         Box::pin(async { Ok(()) })

@@ -72,6 +72,10 @@ impl<O: Observer> Table for Observed<O> {
         self.observer.around(Operation::Update, self.table.update(write))
     }
 
+    fn quiet(&self) -> Option<u64> {
+        self.table.quiet()
+    }
+
     fn create(&self) -> Call<'_, ()> {
         self.observer.around(Operation::Create, self.table.create())
     }

@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use aws_smithy_async::rt::sleep::{SharedAsyncSleep, TokioSleep};
 use aws_smithy_async::time::{SharedTimeSource, TimeSource};
 use registrar_harness::schemas::{record, request};
-use registrar_harness::{Audit, InMemory, TestTable, instant_runtime};
+use registrar_harness::{Audit, InMemory, TestKey, TestTable, instant_runtime};
 use registrar_model::{Subject, Update};
 use registrar_registry::{RegisterOptions, Registry, RegistryError, SchemaRequest, Settings};
 use registrar_store::{Author, Deadline, Runtime, Store, TimeLimit};
@@ -120,6 +120,21 @@ impl Process {
         let subject = Subject::parse(&subject);
         self.subjects.lock().unwrap().insert(subject.clone());
         timed(Box::pin(self.for_request().register(&subject, schema, &RegisterOptions::default()))).await
+    }
+
+    /// Deletes a subject softly, and then permanently. Each request has a deadline of its own.
+    pub async fn delete(self, subject: String) -> Answer {
+        let subject = Subject::parse(&subject);
+        timed(Box::pin(async {
+            self.for_request().delete_subject(&subject, false).await?;
+            self.for_request().delete_subject(&subject, true).await
+        }))
+        .await
+    }
+
+    /// Creates a key, which raises every epoch.
+    pub async fn create_key(self) -> Answer {
+        timed(Box::pin(self.for_request().create_key(&TestKey::new(1, 1).item(&["viewer"])))).await
     }
 
     /// Sets the mode of the top level.

@@ -102,6 +102,17 @@ async fn unrelated_schemas_are_registered_in_200_subjects() {
     at_once("unrelated schemas", &with_targets(0).await, |number| request(record(number))).await;
 }
 
+#[tokio::test(start_paused = true)]
+async fn two_hundred_subjects_are_deleted_beside_a_change_of_keys() {
+    let crowd = with_targets(WRITERS).await;
+    let mut writers: JoinSet<_> =
+        (0..WRITERS).map(|target| crowd.process().delete(format!("target-{target}"))).collect();
+    writers.spawn(crowd.process().create_key());
+    let report = crowd.report("deletes and a new key", writers.join_all().await).await;
+    println!("{}\n{report}", Report::HEADING);
+    report.assert_all_succeeded();
+}
+
 /// Returns whether all requests succeed, and the answers in the second half of the load reach 95% of the rate.
 async fn is_sustained(context: &str, prefix: &str, rate: u32) -> bool {
     let crowd = Crowd::new(seed(), with_short_burst()).await;

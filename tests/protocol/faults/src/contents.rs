@@ -12,8 +12,8 @@ use crate::events::Events;
 
 /// Attributes that hold a revision of their subject.
 const REVISIONS: [&str; 4] = ["tag", "fl", "mk", "bn"];
-/// Attributes that are compared only with themselves: times, revisions of pins, names of intents, stamps.
-const IGNORED: [&str; 6] = ["ts", "sb", "rx", "ix", "it", "ca"];
+/// Attributes that are compared only with themselves: times, revisions of pins, names of intents, stamps, epochs.
+const IGNORED: [&str; 7] = ["ep", "ts", "sb", "rx", "ix", "it", "ca"];
 
 /// All items of a table.
 #[derive(Clone, Debug, Default)]

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use registrar_harness::{TestTable, Usage, instant_runtime};
-use registrar_http::{HttpOptions, service};
+use registrar_harness::{Clock, TestTable, Usage, instant_runtime};
+use registrar_http::{HttpOptions, KeptOptions, service};
 use registrar_registry::{Registry, Settings};
-use registrar_store::Store;
 use registrar_store::table::{Observed, Operation};
+use registrar_store::{SETTLING, Store};
 use serde_json::Value;
 
 use crate::events::Events;
@@ -40,7 +40,18 @@ impl Row {
     /// # Panics
     /// If the answer has another status.
     pub async fn measure(&self, kind: TestTable, options: HttpOptions) -> Measured {
-        let at = kind.registry(instant_runtime(1)).await;
+        self.measure_after(0, kind, options).await
+    }
+
+    /// The cost of a request that writes nothing, in a process that has kept its answer if it can.
+    pub async fn measure_warm(&self) -> Usage {
+        let kept = KeptOptions { bytes: 48_000_000, ..KeptOptions::default() };
+        self.measure_after(4, TestTable::DynamoDb, HttpOptions { kept, ..Caller::Known.options() }).await.usage
+    }
+
+    async fn measure_after(&self, repeats: usize, kind: TestTable, options: HttpOptions) -> Measured {
+        let clock = Clock::default();
+        let at = kind.registry(if repeats == 0 { instant_runtime(1) } else { clock.runtime(1) }).await;
         let store = match kind {
             TestTable::DynamoDb => at.store.clone(),
             TestTable::Embedded => Store::new(
@@ -64,6 +75,11 @@ impl Row {
         // The guid in the row is that of a smaller schema.
         if let Some((rest, guid)) = request.uri().path().strip_prefix("/schemas/guids/").zip(last["guid"].as_str()) {
             *request.uri_mut() = format!("/schemas/guids/{guid}{}", &rest[guid.len()..]).parse().unwrap();
+        }
+        // An epoch that the requests before have changed is noticed by the first repetition that can be kept.
+        for _ in 0..repeats {
+            service.answer(request.clone()).await;
+            clock.advance(SETTLING);
         }
         let (sent, earlier) = (request.body().len(), Events::of(&at.audit.items().await).total());
         at.meter.take();

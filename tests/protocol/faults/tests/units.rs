@@ -10,9 +10,10 @@ use serde_json::json;
 async fn main() {
     for row in rows().unwrap().iter().filter(|row| row.is_measured()) {
         let Measured { usage, bytes, .. } = Box::pin(row.measure(TestTable::DynamoDb, Caller::Known.options())).await;
+        let warm = if usage.write_units == 0.0 { Box::pin(row.measure_warm()).await } else { usage.clone() };
         let line = json!({
             "name": row.name, "operations": row.operations, "rounds": usage.rounds, "reads": usage.read_units,
-            "writes": usage.write_units, "bytes": bytes,
+            "writes": usage.write_units, "bytes": bytes, "warm": {"rounds": warm.rounds, "reads": warm.read_units},
         });
         print(&line.to_string());
     }

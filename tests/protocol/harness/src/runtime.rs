@@ -1,7 +1,7 @@
 //! A clock that costs no time, and random numbers that repeat.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use aws_smithy_async::rt::sleep::{AsyncSleep, SharedAsyncSleep, Sleep};
@@ -27,6 +27,28 @@ pub fn instant_runtime(seed: u64) -> Runtime {
         clock: SharedTimeSource::new(TickingClock::default()),
         sleep: SharedAsyncSleep::new(InstantSleep),
         entropy: Arc::new(SeededEntropy(AtomicU64::new(seed))),
+    }
+}
+
+/// A clock that moves only when the test says so. Clones share it.
+#[derive(Clone, Debug, Default)]
+pub struct Clock(Arc<Mutex<Duration>>);
+
+impl Clock {
+    /// As [`instant_runtime`], with this clock.
+    pub fn runtime(&self, seed: u64) -> Runtime {
+        Runtime { clock: SharedTimeSource::new(self.clone()), ..instant_runtime(seed) }
+    }
+
+    /// Lets time pass.
+    pub fn advance(&self, time: Duration) {
+        *self.0.lock().unwrap() += time;
+    }
+}
+
+impl TimeSource for Clock {
+    fn now(&self) -> SystemTime {
+        UNIX_EPOCH + START + *self.0.lock().unwrap()
     }
 }
 

@@ -97,8 +97,12 @@ impl Task {
         Self { future: Some(Box::pin(future)), woken: Arc::new(Woken(AtomicBool::new(true))) }
     }
 
+    pub(crate) const fn has_ended(&self) -> bool {
+        self.future.is_none()
+    }
+
     /// Continues until it waits; returns whether it made progress.
-    fn go_on(&mut self) -> bool {
+    pub(crate) fn go_on(&mut self) -> bool {
         let Some(future) = &mut self.future else { return false };
         if !self.woken.0.swap(false, Ordering::SeqCst) {
             return false;

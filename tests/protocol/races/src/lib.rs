@@ -16,6 +16,7 @@ pub mod drive;
 pub mod explain;
 pub mod explore;
 pub mod ground;
+pub mod kept;
 pub mod key_registry;
 pub mod made;
 pub mod observe;

@@ -62,6 +62,7 @@ pub(crate) static REGISTER: Route = Route::post(
         success: Success::json("The registered schema.", Named(api::RegisterSchemaResponse::NAME)),
     },
 )
+.keepable()
 .details("A schema that the subject has already is answered with its version, and nothing is written.")
 .writes()
 .timeout(REGISTER_TIMEOUT)
@@ -105,6 +106,7 @@ pub(crate) static GET: Route = Route::get(
         success: Success::json("The version.", Named(api::Schema::NAME)),
     },
 )
+.keepable()
 .query(&[&FORMAT, &REFERENCE_FORMAT, &DELETED, &FIND_TAGS, &CREATED_BY])
 .errors(&[Disabled, SubjectNotFound, VersionNotFound, InvalidVersion])
 .tells_state();
@@ -139,6 +141,7 @@ pub(crate) static TEXT: Route = Route::get(
         success: Success::schema_text(),
     },
 )
+.keepable()
 .query(&[&FORMAT, &DELETED])
 .errors(&[Disabled, SubjectNotFound, VersionNotFound, InvalidVersion])
 .tells_state();

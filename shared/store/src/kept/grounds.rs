@@ -1,0 +1,88 @@
+//! What a kept answer rests on, and the proof that it is still true.
+
+use super::sightings::{ReadAt, Shards};
+use super::trace::subject_bytes;
+use super::{ANSWER_LIFETIME, Keeper, is_within, lock};
+use crate::{AccessItems, Store, StoreError};
+use futures_util::future::try_join;
+use registrar_model::Subject;
+
+/// The epochs and heads under which an answer was read.
+#[derive(Debug)]
+pub struct Grounds {
+    pub(super) read: ReadAt,
+    /// When its reads began, in milliseconds.
+    pub(super) made: u64,
+    pub(super) shards: Shards,
+    /// With their revisions. Empty if no registration can change the answer.
+    pub(super) heads: Vec<(Subject, u64)>,
+    /// Whether epochs and heads had settled. If not, the answer lasts only while it needs no read.
+    pub(super) is_provable: bool,
+}
+
+impl Grounds {
+    /// The bytes that it has on the heap.
+    pub fn memory(&self) -> usize {
+        self.heads.iter().map(|(subject, _)| size_of::<(Subject, u64)>() + subject_bytes(subject)).sum()
+    }
+}
+
+impl Keeper {
+    /// Whether something was confirmed within the bound on staleness: by itself, or by epochs that stand for it.
+    fn is_recent(&self, read: &ReadAt, shards: Shards, now: u64) -> bool {
+        is_within(self.staleness, read.millis(), now) || {
+            let epochs = lock(&self.epochs);
+            epochs.cover(shards, read.round()) && epochs.are_recent(shards, self.staleness, now)
+        }
+    }
+}
+
+impl Store {
+    /// Whether an answer, and the key and policy of its caller, count without a read: because only this process writes to the
+    /// table and has not done so, or with `may_be_stale` by the bound on staleness. `now` is in milliseconds.
+    pub fn holds_unread(&self, grounds: &Grounds, access: Option<&AccessItems>, may_be_stale: bool, now: u64) -> bool {
+        let Some(keeper) = self.shared.keeper.as_deref().filter(|_| is_within(ANSWER_LIFETIME, grounds.made, now))
+        else {
+            return false;
+        };
+        let quiet = self.shared.table.quiet();
+        // A list has no epochs. It also says what does not exist, which the bound does not cover.
+        let has_bound = may_be_stale && !keeper.staleness.is_zero() && grounds.shards != Shards::default();
+        let holds = |read: &ReadAt, shards| read.is_still(quiet) || (has_bound && keeper.is_recent(read, shards, now));
+        let epochs_suffice = grounds.is_provable && grounds.heads.is_empty();
+        holds(&grounds.read, if epochs_suffice { grounds.shards } else { Shards::default() })
+            && access.is_none_or(|access| holds(&access.read, grounds.shards))
+    }
+
+    /// Whether an answer is still true, by one read that begins after this call, or by none. Changes of keys and policy raise every
+    /// epoch, so the same read confirms the proviso of the request.
+    pub async fn confirm(&self, grounds: &Grounds, may_be_stale: bool) -> Result<bool, StoreError> {
+        let Some(keeper) = &self.shared.keeper else { return Ok(false) };
+        let (moment, access) = (self.moment(), self.provided_items());
+        if self.holds_unread(grounds, access, may_be_stale, moment.millis) {
+            self.accept_proviso();
+            return Ok(true);
+        }
+        let (round, access_round) = (grounds.read.round(), access.map_or(u64::MAX, |access| access.read.round()));
+        let [is_covered, is_access_covered] = {
+            let epochs = lock(&keeper.epochs);
+            [round, access_round].map(|round| epochs.cover(grounds.shards, round))
+        };
+        if !grounds.is_provable || !is_covered || !is_within(ANSWER_LIFETIME, grounds.made, moment.millis) {
+            return Ok(false);
+        }
+        // A key that was read before the epoch had settled is read again, beside it.
+        let key = async { if is_access_covered { Ok(true) } else { Box::pin(self.proviso_holds()).await } };
+        let (seen, _) = try_join(self.shared_read(keeper, grounds), key).await?;
+        let is_unchanged = |(subject, revision): &(Subject, u64)| seen.heads.get(subject) == Some(revision);
+        let holds = seen.epochs.cover(grounds.shards, round) && grounds.heads.iter().all(is_unchanged);
+        if holds {
+            grounds.read.renew(moment);
+        }
+        if let Some(access) = access.filter(|_| holds && seen.epochs.cover(grounds.shards, access_round)) {
+            access.read.renew(moment);
+            self.accept_proviso();
+        }
+        Ok(holds)
+    }
+}
