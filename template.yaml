@@ -40,6 +40,8 @@ Parameters:
     Description: "Whether a read by id needs a right on the context, or on a subject that uses the id." }
   AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600,
     Description: "Seconds by which a revocation may count late. More than 0 saves reads of the table." }
+  MaxStalenessSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 300,
+    Description: "Seconds for which a kept answer to a read is used without asking the table. Changes and revocations may count that late." }
   AuditDays: { Type: Number, Default: "400", MinValue: 0, MaxValue: 36500,
     Description: "Days the table keeps an audit event. 0 records none." }
   AuditLogGroup: { Type: String, Default: "", AllowedPattern: '[\w./#-]{0,512}',
@@ -106,6 +108,8 @@ Parameters:
     Description: "Metrics of the registry itself, which CloudWatch charges for: docs/operate/monitoring.md." }
   RequestLog: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether the functions log each request with its principal, operation and subject." }
+  PlatformLog: { Type: String, Default: "true", AllowedValues: ["false", "true"],
+    Description: "Whether Lambda logs the start and the report of each successful invocation." }
   LogLevel: { Type: String, Default: info, AllowedValues: [error, warn, info, debug, trace],
     Description: "Level of the functions' logs." }
   LogRetentionDays:
@@ -203,6 +207,7 @@ Conditions:
   CapsWrites: !Not [!Equals [!Ref MaxWriteUnits, "none"]]
   # In other partitions the gateway does not offer TLS 1.0, and has other security policies.
   OffersOldTls: !Or [!Equals [!Ref AWS::Partition, aws], !Equals [!Ref AWS::Partition, aws-cn]]
+  LogsInvocations: !Equals [!Ref PlatformLog, "true"]
   ReadsSecrets: !Not [!Equals [!Ref SecretArns, ""]]
   Encrypts: !Not [!Equals [!Ref KmsDataKeys, ""]]
   IsReplica: !Equals [!Ref Replica, "true"]
@@ -245,7 +250,13 @@ Globals:
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
          !Ref KekKmsKeyArns, !Ref ReaderConcurrency, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
+         !Ref MaxStalenessSeconds, !Ref PlatformLog,
          !Ref AuditDays, !Ref Metrics, !Ref RequestLog, !Ref Access, !Ref CertificateRules, !Ref AuditLogGroup]
+    # Lambda filters its own lines only in the JSON format. `LogLevel` has filtered those of the function already.
+    LoggingConfig:
+      LogFormat: !If [LogsInvocations, Text, JSON]
+      SystemLogLevel: !If [LogsInvocations, !Ref AWS::NoValue, WARN]
+      ApplicationLogLevel: !If [LogsInvocations, !Ref AWS::NoValue, TRACE]
     Environment:
       Variables:
         REGISTRAR_TABLE: &table !If [OwnsTable, !Ref GlobalTable, !Ref ExistingTable]
@@ -265,6 +276,7 @@ Globals:
         REGISTRAR_SELF_APPROVAL: !Ref SelfApproval
         REGISTRAR_STRICT_SUBJECT_NAMES: !Ref StrictSubjectNames
         REGISTRAR_ACCESS_CACHE_SECONDS: !Ref AccessCacheSeconds
+        REGISTRAR_MAX_STALENESS_SECONDS: !Ref MaxStalenessSeconds
         REGISTRAR_AUDIT_DAYS: !Ref AuditDays
         REGISTRAR_CERTIFICATE_RULES: !Ref CertificateRules
         REGISTRAR_AUDIT_LOG_GROUP: !Ref AuditLogGroup

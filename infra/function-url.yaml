@@ -23,6 +23,7 @@ Parameters:
   StrictSubjectNames: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   IdsBy: { Type: String, Default: context, AllowedValues: [context, subject] }
   AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600 }
+  MaxStalenessSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 300 }
   AuditDays: { Type: Number, Default: "400", MinValue: 0, MaxValue: 36500 }
   Replica: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   Architecture: { Type: String, Default: arm64, AllowedValues: [arm64, x86_64] }
@@ -35,6 +36,7 @@ Parameters:
     AllowedValues: [Canary10Percent5Minutes, Canary10Percent15Minutes, Linear10PercentEvery1Minute, AllAtOnce]
   Metrics: { Type: String, Default: "off", AllowedValues: ["off", basic, detailed] }
   RequestLog: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
+  PlatformLog: { Type: String, Default: "true", AllowedValues: ["false", "true"] }
   LogLevel: { Type: String, Default: info, AllowedValues: [error, warn, info, debug, trace] }
   LogRetentionDays:
     Type: Number
@@ -78,6 +80,7 @@ Rules:
 
 Conditions:
   ByTableName: !Equals [!Ref ExistingTable, ""]
+  LogsInvocations: !Equals [!Ref PlatformLog, "true"]
   ReadsSecrets: !Not [!Equals [!Ref SecretArns, ""]]
   Encrypts: !Not [!Equals [!Ref KmsDataKeys, ""]]
   IsReplica: !Equals [!Ref Replica, "true"]
@@ -111,7 +114,13 @@ Globals:
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
          !Ref KekKmsKeyArns, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
+         !Ref MaxStalenessSeconds, !Ref PlatformLog,
          !Ref AuditDays, !Ref Metrics, !Ref RequestLog]
+    # Lambda filters its own lines only in the JSON format. `LogLevel` has filtered those of the function already.
+    LoggingConfig:
+      LogFormat: !If [LogsInvocations, Text, JSON]
+      SystemLogLevel: !If [LogsInvocations, !Ref AWS::NoValue, WARN]
+      ApplicationLogLevel: !If [LogsInvocations, !Ref AWS::NoValue, TRACE]
     Environment:
       Variables:
         REGISTRAR_TABLE: &table !If [ByTableName, !Ref TableName, !Ref ExistingTable]
@@ -130,6 +139,7 @@ Globals:
         REGISTRAR_SELF_APPROVAL: !Ref SelfApproval
         REGISTRAR_STRICT_SUBJECT_NAMES: !Ref StrictSubjectNames
         REGISTRAR_ACCESS_CACHE_SECONDS: !Ref AccessCacheSeconds
+        REGISTRAR_MAX_STALENESS_SECONDS: !Ref MaxStalenessSeconds
         REGISTRAR_AUDIT_DAYS: !Ref AuditDays
         REGISTRAR_METRICS: !Ref Metrics
         REGISTRAR_REQUEST_LOG: !Ref RequestLog

@@ -37,6 +37,7 @@ Parameters:
   StrictSubjectNames: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   IdsBy: { Type: String, Default: context, AllowedValues: [context, subject] }
   AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600 }
+  MaxStalenessSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 300 }
   AuditDays: { Type: Number, Default: "400", MinValue: 0, MaxValue: 36500 }
   Replica: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   Architecture: { Type: String, Default: arm64, AllowedValues: [arm64, x86_64] }
@@ -50,6 +51,7 @@ Parameters:
     AllowedValues: [Canary10Percent5Minutes, Canary10Percent15Minutes, Linear10PercentEvery1Minute, AllAtOnce]
   Metrics: { Type: String, Default: "off", AllowedValues: ["off", basic, detailed] }
   RequestLog: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
+  PlatformLog: { Type: String, Default: "true", AllowedValues: ["false", "true"] }
   LogLevel: { Type: String, Default: info, AllowedValues: [error, warn, info, debug, trace] }
   LogRetentionDays:
     Type: Number
@@ -101,6 +103,7 @@ Conditions:
   HasTrustStore: !Not [!Equals [!Ref TrustStoreArn, ""]]
   NamesCertificates: !Not [!Equals [!Ref CertificateRules, ""]]
   LogsAccess: !Not [!Equals [!Ref AccessLogBucket, ""]]
+  LogsInvocations: !Equals [!Ref PlatformLog, "true"]
   ReadsSecrets: !Not [!Equals [!Ref SecretArns, ""]]
   Encrypts: !Not [!Equals [!Ref KmsDataKeys, ""]]
   IsReplica: !Equals [!Ref Replica, "true"]
@@ -136,7 +139,13 @@ Globals:
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
          !Ref KekKmsKeyArns, !Ref ReaderConcurrency, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
+         !Ref MaxStalenessSeconds, !Ref PlatformLog,
          !Ref AuditDays, !Ref Metrics, !Ref RequestLog, !Ref Access, !Ref CertificateRules]
+    # Lambda filters its own lines only in the JSON format. `LogLevel` has filtered those of the function already.
+    LoggingConfig:
+      LogFormat: !If [LogsInvocations, Text, JSON]
+      SystemLogLevel: !If [LogsInvocations, !Ref AWS::NoValue, WARN]
+      ApplicationLogLevel: !If [LogsInvocations, !Ref AWS::NoValue, TRACE]
     Environment:
       Variables:
         REGISTRAR_TABLE: !Ref ExistingTable
@@ -155,6 +164,7 @@ Globals:
         REGISTRAR_SELF_APPROVAL: !Ref SelfApproval
         REGISTRAR_STRICT_SUBJECT_NAMES: !Ref StrictSubjectNames
         REGISTRAR_ACCESS_CACHE_SECONDS: !Ref AccessCacheSeconds
+        REGISTRAR_MAX_STALENESS_SECONDS: !Ref MaxStalenessSeconds
         REGISTRAR_AUDIT_DAYS: !Ref AuditDays
         REGISTRAR_CERTIFICATE_RULES: !Ref CertificateRules
         # A client can send the header of a certificate itself. CertificatesAreVerified makes the listener replace it.

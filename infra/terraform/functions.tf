@@ -3,26 +3,27 @@ locals {
   notes_key_use = contains(["keys", "report-only"], var.access)
 
   environment = {
-    REGISTRAR_TABLE                = local.table_name
-    REGISTRAR_BASE_PATH            = var.base_path
-    REGISTRAR_ID_RANGE             = var.id_range
-    REGISTRAR_SEARCH               = var.search
-    REGISTRAR_KMS_DATA_KEYS        = var.kms_data_keys
-    REGISTRAR_KEK_KMS_KEY_ARNS     = join(",", var.kek_kms_key_arns)
-    REGISTRAR_FRONTS               = "rest-api"
-    REGISTRAR_ACCESS               = var.access
-    REGISTRAR_ANONYMOUS_READ       = var.anonymous_read
-    REGISTRAR_GRANTS               = var.grants
-    REGISTRAR_ISSUERS              = var.issuers
-    REGISTRAR_IDS_BY               = var.ids_by
-    REGISTRAR_REQUIRE_APPROVAL     = var.require_approval
-    REGISTRAR_SELF_APPROVAL        = var.self_approval
-    REGISTRAR_STRICT_SUBJECT_NAMES = var.strict_subject_names
-    REGISTRAR_ACCESS_CACHE_SECONDS = var.access_cache_seconds
-    REGISTRAR_AUDIT_DAYS           = var.audit_days
-    REGISTRAR_METRICS              = var.metrics
-    REGISTRAR_REQUEST_LOG          = var.request_log
-    RUST_LOG                       = var.log_level
+    REGISTRAR_TABLE                 = local.table_name
+    REGISTRAR_BASE_PATH             = var.base_path
+    REGISTRAR_ID_RANGE              = var.id_range
+    REGISTRAR_SEARCH                = var.search
+    REGISTRAR_KMS_DATA_KEYS         = var.kms_data_keys
+    REGISTRAR_KEK_KMS_KEY_ARNS      = join(",", var.kek_kms_key_arns)
+    REGISTRAR_FRONTS                = "rest-api"
+    REGISTRAR_ACCESS                = var.access
+    REGISTRAR_ANONYMOUS_READ        = var.anonymous_read
+    REGISTRAR_GRANTS                = var.grants
+    REGISTRAR_ISSUERS               = var.issuers
+    REGISTRAR_IDS_BY                = var.ids_by
+    REGISTRAR_REQUIRE_APPROVAL      = var.require_approval
+    REGISTRAR_SELF_APPROVAL         = var.self_approval
+    REGISTRAR_STRICT_SUBJECT_NAMES  = var.strict_subject_names
+    REGISTRAR_ACCESS_CACHE_SECONDS  = var.access_cache_seconds
+    REGISTRAR_MAX_STALENESS_SECONDS = var.max_staleness_seconds
+    REGISTRAR_AUDIT_DAYS            = var.audit_days
+    REGISTRAR_METRICS               = var.metrics
+    REGISTRAR_REQUEST_LOG           = var.request_log
+    RUST_LOG                        = var.log_level
   }
 
   statements = {
@@ -107,6 +108,13 @@ resource "aws_lambda_function" "this" {
   reserved_concurrent_executions = lookup(var.concurrency, each.key == "ui" ? "write" : each.key, -1)
   # Below the 29 seconds that API Gateway waits, so that the client gets the function's own answer.
   timeout = 25
+
+  # Lambda filters its own lines only in the JSON format. `log_level` has filtered those of the function already.
+  logging_config {
+    log_format            = var.platform_log ? "Text" : "JSON"
+    system_log_level      = var.platform_log ? null : "WARN"
+    application_log_level = var.platform_log ? null : "TRACE"
+  }
 
   environment {
     variables = merge(

@@ -184,6 +184,12 @@ variable "access_cache_seconds" {
   default     = 0
 }
 
+variable "max_staleness_seconds" {
+  description = "Seconds for which a kept answer to a read is used without asking the table."
+  type        = number
+  default     = 0
+}
+
 variable "audit_days" {
   description = "Days the table keeps an audit event."
   type        = number
@@ -284,6 +290,12 @@ variable "request_log" {
   description = "Whether the functions log each request."
   type        = bool
   default     = false
+}
+
+variable "platform_log" {
+  description = "Whether Lambda logs the start and the report of each successful invocation."
+  type        = bool
+  default     = true
 }
 
 variable "log_level" {

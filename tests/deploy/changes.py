@@ -16,7 +16,7 @@ OTHER = {
     "UserPoolArn": POOL["UserPoolArn"] + "2", "UserPoolScopes": "registry/read", "AuthorizerArn": OWN_AUTHORIZER["AuthorizerArn"] + "2",
     "Grants": '{"*":["viewer"]}', "Issuers": "[]", "SecretArns": SECRET, "AccessCacheSeconds": 5, "AuditDays": 0, "AuditLogGroup": "audit",
     "KekKmsKeyArns": KEYS["KmsKeyArn"] + "3", "UiUrl": "https://a.example/ui", "UiDashboardUrl": "https://b.example/",
-    "TableName": "restored", "MaxReadUnits": 900, "MaxWriteUnits": 50,
+    "MaxStalenessSeconds": 5, "TableName": "restored", "MaxReadUnits": 900, "MaxWriteUnits": 50,
 }
 # What a parameter needs beside it.
 BESIDE = {"UserPoolArn": POOL, "UserPoolScopes": POOL, "AuthorizerArn": OWN_AUTHORIZER, "StageName": OWN_AUTHORIZER,

@@ -33,6 +33,14 @@ def memory_is_at_least_128_mb(variant):
 
 
 @on(*VARIANTS)
+def the_platform_log_can_be_dropped_and_the_own_one_stays(variant):
+    quiet = {"LogFormat": "JSON", "SystemLogLevel": "WARN", "ApplicationLogLevel": "TRACE"}
+    for given, expected in [({}, {"LogFormat": "Text"}), ({"PlatformLog": "false"}, quiet)]:
+        for function in Stack(variant, **given).all("Function").values():
+            same(function["LoggingConfig"], expected | {"LogGroup": function["LoggingConfig"]["LogGroup"]})
+
+
+@on(*VARIANTS)
 def functions_have_their_program_range_and_log_group(variant):
     stack = Stack(variant, IdRange="5-9")
     for name, function in stack.all("Function").items():

@@ -73,6 +73,23 @@ def no_secret_is_logged_at_any_level(variant, cloud):
         same([value for value in hidden if value[-32:] in logged], [])
 
 
+@on("function-url")
+def a_fetch_by_id_logs_nothing_unless_metrics_or_the_request_log_are_on(variant, cloud):
+    """`docs/reference/cost.md` has the printed figures."""
+    for given in [{}, {"Metrics": "basic"}, {"RequestLog": "true"}]:
+        with deployed(variant, cloud, **given) as registry:
+            headers = bearer(registry.admin_key)
+            same((register(registry, "s", headers), get(registry, "/schemas/ids/1", headers).status), (200, 200))
+            # The epoch settles, so that the next answer is kept.
+            time.sleep(2.1)
+            get(registry, "/schemas/ids/1", headers)
+            before = len(registry.logged())
+            same({get(registry, "/schemas/ids/1", headers).status for _ in range(10)}, {200})
+            logged = (len(registry.logged()) - before) // 10
+            print("a fetch by id logs %d bytes with %s" % (logged, given))
+            same(logged > 0, bool(given))
+
+
 @on("default", "load-balancer")
 def the_subscription_brings_the_last_use_of_a_key(variant, cloud):
     with deployed(variant, cloud, LogLevel="error") as registry:
