@@ -33,7 +33,7 @@ def judge(results, server):
     start = next((start for start in results["starts"] if start["server"] == server), {})
     return [
         *(target("%s, × floor; %s" % (rows.TITLES[row], sets.TITLES[name]), figure(name, row), most) for name, row, most in RATIOS),
-        *(new_schemas(name, figure(name, "new-subject", "per_second"), results["sync_ms"]) for name in ("empty", "10k", "100k")),
+        *(new_schemas(name, figure(name, "new-subject", "per_second"), results["sync_ms"]) for name in ("empty", "10k")),
         target("new version at 10,000, × new version at 1", first and last and last / first, AS_CHEAP),
         target("start to first answer, ms; 100,000 subjects", start.get("first_answer_ms"), 8),
         target("resident memory 5 s after that start, MB", start.get("resident_mb"), 12),

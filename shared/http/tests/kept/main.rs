@@ -1,7 +1,7 @@
 //! Kept answers: what they cost, what they must not outlast, and what happens when the table fails.
 //! `tests/protocol/races` has their races.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+#![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a test fails by panicking, and prints its figures")]
 
 mod answers;
 mod budget;
