@@ -46,6 +46,15 @@ def each_variant_deploys_its_own_build_to_its_own_stack(_):
 
 
 @on("default")
+def the_builds_for_this_machine_have_their_own_folders(_):
+    with built():
+        local, emulator = (options("sam build --config-env " + name) for name in ("local", "emulator"))
+        same([Path(build["build_dir"]).name for build in (local, emulator)], ["local", "emulator"])
+        same(Path(local["template_file"]).relative_to(Path.cwd()), Path("infra/local/template.yaml"))
+        same(emulator["parameter_overrides"], {"Architecture": "x86_64"})
+
+
+@on("default")
 def the_documented_commands_have_valid_parameters(_):
     text = "".join(page.read_text() for page in sorted(ROOT.glob("docs/operate/*.md")))
     text = text.replace("\\\n", "")

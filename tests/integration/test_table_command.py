@@ -1,13 +1,11 @@
 """`registrar table` over moto. tests/emulator/test_cargo_lambda.py deploys a function with its table and role."""
 import json
-import os
 
 import boto3
 import pytest
 
-os.environ.setdefault("AWS_DEFAULT_REGION", "us-east-1")
-from deploy.stack import Stack  # noqa: E402
-from deploy.table import WRITE  # noqa: E402
+from deploy.stack import Stack
+from deploy.table import WRITE
 
 
 @pytest.fixture
@@ -33,7 +31,9 @@ def protections(tables, name):
             tables.describe_table(TableName=name)["Table"].get("DeletionProtectionEnabled", False))
 
 
-def test_a_new_table_is_that_of_the_template(table, tables):
+def test_a_new_table_is_that_of_the_template(table, tables, monkeypatch):
+    # SAM's translator asks for a region.
+    monkeypatch.setenv("AWS_DEFAULT_REGION", "us-east-1")
     done = table("create", "as-template")
     assert (done.returncode, done.stdout) == (0, "") and "is created" in done.stderr
     wanted, made = Stack("default").one("GlobalTable"), tables.describe_table(TableName="as-template")["Table"]
