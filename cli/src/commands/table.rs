@@ -10,8 +10,8 @@ use registrar_settings::declared;
 use serde_json::{Value, json};
 
 /// `TransactWriteItems` has no action of its own: it needs those of its parts.
-const TABLE_ACTIONS: [&str; 7] =
-    ["GetItem", "BatchGetItem", "Query", "PutItem", "UpdateItem", "DeleteItem", "ConditionCheckItem"];
+const TABLE_ACTIONS: [&str; 8] =
+    ["GetItem", "BatchGetItem", "Query", "Scan", "PutItem", "UpdateItem", "DeleteItem", "ConditionCheckItem"];
 const POLICY_VERSION: &str = "2012-10-17";
 const POLICY_NAME: &str = "registrar";
 
