@@ -58,6 +58,7 @@ const filled = ({ guid, message }) => [
   ['statistics', 'Most active principals', { picture: 'statistics' }],
   ['audit?subject=orders-value', 'key:pipeline', { picture: 'audit' }],
   ['audit?principal=nobody', 'There are no such events.'],
+  ['webhooks', 'There are no webhooks.'],
   ['api', '/subjects/{subject}/versions', { picture: 'api', height: 860 }],
   ['api?operation=registerSchema', 'registerSchema'],
   ['api?type=RegisterSchemaResponse', 'Member'],

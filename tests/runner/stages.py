@@ -177,7 +177,8 @@ def test_programs() -> list[Stage]:
         # Prints the tables of docs/reference/cost.md, and fails if that page has others.
         Stage("cost", [f"{proof('registrar-faults/units')} | python3 tests/bench/cost.py"], needs=PROOFS),
         Stage("fuzz", sample=[f"{unless_set('REGISTRAR_FUZZ_SECONDS', '1')} {mutations}"], long=[mutations], needs=PROOFS),
-        Stage("races", [proof("registrar-races/guards")], sample=[f"{unless_set('REGISTRAR_RACES', '2')} {explore}", kept],
+        Stage("races", [proof("registrar-races/guards"), proof("registrar-races/feed")],
+              sample=[f"{unless_set('REGISTRAR_RACES', '2')} {explore}", kept],
               long=[explore, f"{unless_set('REGISTRAR_RACES_KEPT', '300')} {kept}"], needs=PROOFS),
         Stage("faults", [proof("registrar-faults/access_budget")], sample=[f"{matrix} --sample"], long=[matrix], needs=PROOFS),
         # Once more by themselves, for what they print: how many values of each file were run, equal and excepted.

@@ -66,6 +66,9 @@ MAY_USE["registrar-server"] = {"registrar-dynamodb", "registrar-embedded", "regi
                                "registrar-identity", "registrar-metrics", "registrar-model", "registrar-net", "registrar-pages",
                                "registrar-registry", "registrar-store"}
 MAY_USE["registrar"].add("registrar-server")
+MAY_USE["registrar-delivery"] = {"registrar-http", "registrar-model", "registrar-net", "registrar-registry", "registrar-store"}
+MAY_USE["registrar-changes"] = {"registrar-delivery", "registrar-http", "registrar-lambda", "registrar-settings", "registrar-store"}
+MAY_USE["registrar-server"].add("registrar-delivery")
 for configured in ("", "-registry", "-http", "-lambda", "-server"):
     MAY_USE["registrar" + configured].add("registrar-settings")
 MAY_USE["registrar-text"] = set()
@@ -83,6 +86,7 @@ NOT_IN_FUNCTIONS = {"registrar-sources", "saphyr-parser",
                     "registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-config", "clap", "toml", "aws-lc-sys"}
 CODECS = {"registrar-codecs", "apache-avro", "prost-reflect", "jsonschema"}
 CODECS_OF_FUNCTIONS = {"registrar-read": set(), "registrar-write": set(), "registrar-codec": CODECS, "registrar-ui": CODECS}
+CODECS_OF_FUNCTIONS["registrar-changes"] = set()
 # Features of serde_json are global to a build, and this one would change numbers. Cedar brings `preserve_order`.
 NO_SERDE_JSON_FEATURES = {"arbitrary_precision"}
 
@@ -243,6 +247,7 @@ ERROR_TEXTS = ["shared/http/src/endpoints/errors.rs", "shared/http/src/endpoints
 ERROR_TEXTS.append("shared/http/src/endpoints/states/errors.rs")
 ERROR_TEXTS.append("shared/http/src/endpoints/key_registry/errors.rs")
 ERROR_TEXTS.append("shared/http/src/endpoints/content_rules/errors.rs")
+ERROR_TEXTS.append("shared/http/src/endpoints/changes/errors.rs")
 NO_ERROR_TEXTS = {"answering the request", "an alias of {} was not followed"}
 
 

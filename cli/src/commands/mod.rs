@@ -6,6 +6,7 @@
 mod apply;
 mod auth;
 mod backup;
+mod changes;
 mod check;
 mod completions;
 mod config;
@@ -33,6 +34,8 @@ mod table;
 pub(crate) mod upgrade;
 mod verify;
 mod versions;
+mod watch;
+mod webhooks;
 
 use crate::failure::Failure;
 use clap::Subcommand;
@@ -87,6 +90,12 @@ pub(crate) enum ToolCommand {
     Keys(keys::Keys),
     /// Create the DynamoDB table and the IAM role for `cargo lambda deploy`
     Table(table::Table),
+    /// Print the changes of a registrar as they happen
+    Watch(watch::Watch),
+    /// Turn the feed of changes on or off
+    Changes(changes::Changes),
+    /// Show the failures of webhooks, and send their dead letters again
+    Webhooks(webhooks::Webhooks),
     /// Show how many subjects, versions and schemas a registrar has
     Stats(stats::Stats),
     /// Find out who may do what
@@ -126,6 +135,9 @@ impl ToolCommand {
             Self::Infer(command) => command.run().await,
             Self::Keys(command) => command.run().await,
             Self::Table(command) => command.run().await,
+            Self::Watch(command) => Box::pin(command.run()).await,
+            Self::Changes(command) => Box::pin(command.run()).await,
+            Self::Webhooks(command) => Box::pin(command.run()).await,
             Self::Stats(command) => command.run().await,
             Self::Auth(command) => command.run().await,
         }

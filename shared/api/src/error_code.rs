@@ -85,6 +85,10 @@ pub enum ErrorCode {
     KekOrDekNotSoftDeleted = 40471,
     /// undelete of a DEK whose KEK is soft-deleted
     KekSoftDeleted = 40472,
+    /// the feed of changes is off, or the registry is a replica
+    FeedOff = 40480,
+    /// no server has run a webhook of this name
+    WebhookNotFound = 40481,
     /// the subject has no such draft; it may be approved or discarded
     DraftNotFound = 40495,
     /// the schema is incompatible with an earlier version
@@ -109,6 +113,8 @@ pub enum ErrorCode {
     PolicyChanged = 40990,
     /// the subject has the maximum number of drafts
     TooManyDrafts = 40995,
+    /// changes after the cursor are missing: they have expired, the data was restored, or the feed was off in between
+    CursorGone = 41001,
     /// the schema, its type or a reference is invalid
     InvalidSchema = 42201,
     /// the text is not a version
@@ -117,7 +123,8 @@ pub enum ErrorCode {
     InvalidLevel = 42203,
     /// the text is not a mode, or the mode cannot be set there
     InvalidMode = 42204,
-    /// the mode in force forbids the request, no schema ids are left in the range, or the registry is a replica
+    /// the mode in force forbids the request, no schema ids are left in the range, the registry is a replica, or the
+    /// feed of changes needs a newer layout
     Denied = 42205,
     /// a schema refers to a version that would be deleted, or to the subject of a STRONG association
     ///

@@ -10,9 +10,10 @@ use crate::Call;
 use crate::text::encoded;
 use http::Method;
 use registrar_api::{
-    Association, CompatibilityCheckResponse, Context, ContextId, Explanation, ExtendedSchema, FoundVersion, Key,
-    RegisterSchemaResponse, Schema, SchemaRegistryDeployment, SchemaRegistryServerVersion, SchemaString,
-    ServerClusterId, Stats, SubjectSummary, SubjectVersion, VersionState,
+    Association, Changes, CompatibilityCheckResponse, Context, ContextId, DeadLetter, Explanation, ExtendedSchema,
+    FeedSwitch, FoundVersion, Key, RegisterSchemaResponse, Schema, SchemaRegistryDeployment,
+    SchemaRegistryServerVersion, SchemaString, ServerClusterId, Stats, SubjectSummary, SubjectVersion, VersionState,
+    Webhook,
 };
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
@@ -239,6 +240,36 @@ pub fn deployment() -> Call<SchemaRegistryDeployment<'static>> {
 /// Reads the counts. Only in registrar.
 pub fn stats() -> Call<Stats> {
     Call::new(Method::GET, "/stats", None)
+}
+
+/// Reads the feed after a cursor, or after `now`; without either, from its oldest change. Only in registrar.
+pub fn changes(after: Option<&str>) -> Call<Changes> {
+    Call::new(Method::GET, "/x/changes", None).with_each("after", after)
+}
+
+/// Turns the feed on or off. Only in registrar.
+pub fn switch_changes(enabled: bool) -> Call<FeedSwitch> {
+    Call::new(Method::PUT, "/x/changes", Some(json!({ "enabled": enabled })))
+}
+
+/// Lists the webhooks. Only in registrar.
+pub fn webhooks() -> Call<Vec<Webhook>> {
+    Call::new(Method::GET, "/x/webhooks", None)
+}
+
+/// Lists the dead letters of a webhook. Only in registrar.
+pub fn dead_letters(webhook: &str) -> Call<Vec<DeadLetter>> {
+    Call::new(Method::GET, format!("/x/webhooks/{}/dead-letters", encoded(webhook)), None)
+}
+
+/// Asks a webhook to send its dead letters again. Only in registrar.
+pub fn resend_webhook(webhook: &str) -> Call<IgnoredAny> {
+    Call::new(Method::POST, format!("/x/webhooks/{}/resend", encoded(webhook)), None)
+}
+
+/// Deletes the dead letters and the progress of a webhook. Only in registrar.
+pub fn forget_webhook(webhook: &str) -> Call<IgnoredAny> {
+    Call::new(Method::DELETE, format!("/x/webhooks/{}", encoded(webhook)), None)
 }
 
 /// Lists the API keys. Only in registrar.

@@ -36,7 +36,7 @@ impl AuditOptions {
         }
     }
 
-    /// The registry for a request whose changes leave events.
+    /// The registry for a request whose changes leave events in the audit or the feed.
     pub(crate) fn authored(
         &self,
         registry: Registry,
@@ -44,9 +44,7 @@ impl AuditOptions {
         caller: Option<&Caller>,
         headers: &HeaderMap,
     ) -> Registry {
-        if self.days == 0 {
-            return registry;
-        }
+        let now = registry.store().runtime().now_millis() / 1_000;
         let method = caller.map_or(AuthMethod::Anonymous, |caller| caller.rights.principal.method()).name();
         let author = Author {
             principal: caller.map_or(method.into(), |caller| caller.rights.principal.name().to_owned().into()),
@@ -54,7 +52,7 @@ impl AuditOptions {
             key_id: caller.and_then(|caller| caller.items.key.as_ref()).map(|key| key.id.to_string()),
             operation: operation.into(),
             request_id: request_id::text(headers),
-            expires: registry.store().runtime().now_millis() / 1_000 + self.days * 86_400,
+            expires: if self.days == 0 { 0 } else { now + self.days * 86_400 },
         };
         registry.with_store(|store| store.authored(author))
     }

@@ -8,6 +8,7 @@
 //! for each feature), `openapi`. No folder uses one that uses it.
 
 pub mod audit;
+pub mod changes;
 mod codecs;
 mod endpoints;
 mod environment;

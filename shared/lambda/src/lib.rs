@@ -28,11 +28,13 @@ mod secrets;
 mod settings;
 mod signing_key;
 mod time;
+mod worker;
 
 pub use answer::Answer;
 pub use event::Error;
 pub use fronts::Front;
 pub use run::{InitError, run, run_pages};
+pub use worker::{Worker, put_events};
 
 use event::{Event, EventSource};
 use http::StatusCode;

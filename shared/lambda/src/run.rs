@@ -15,12 +15,12 @@ use aws_credential_types::provider::SharedCredentialsProvider;
 use aws_smithy_runtime_api::client::http::http_client_fn;
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
 use registrar_dynamodb::{Authorities, AwsEndpoint, Connection, DynamoDb, is_bad_certificate};
-use registrar_http::{Access, CodecOptions, Pages, ServedPages, service, start_log};
+use registrar_http::{Access, CodecOptions, HttpService, Pages, ServedPages, service, start_log};
 use registrar_identity::Issuers;
 use registrar_registry::Registry;
 use registrar_settings::{declared, unknown_variables};
 use registrar_store::table::{Observed, counted};
-use registrar_store::{Runtime, Store, StoreError};
+use registrar_store::{Layout, Runtime, Store, StoreError};
 use serde_json::Value;
 use std::fmt;
 use std::future::ready;
@@ -35,7 +35,7 @@ const INIT_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Why a function does not start.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct InitError(String);
+pub struct InitError(pub(crate) String);
 
 impl fmt::Display for InitError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -66,21 +66,13 @@ async fn run_with(
     codecs: CodecOptions,
     pages: Option<&'static dyn Pages>,
 ) -> Result<(), lambda_runtime::Error> {
-    // Below this level the runtime logs whole events, and the SDK signed requests, each with their credentials.
-    let no_secrets = Targets::new().with_default(LevelFilter::INFO).with_target("registrar", LevelFilter::TRACE);
-    // Lambda adds the time.
-    let lines = tracing_subscriber::fmt::layer().json().without_time().with_span_list(false).and_then(no_secrets);
-    let lookup = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
-    start_log(lines, lookup(declared::RUST_LOG.name()).as_deref());
-    for warning in unknown_variables(std::env::vars_os()) {
-        tracing::warn!("{warning}");
-    }
-    if lookup(declared::REGISTRAR_TABLE.name()).is_none() {
+    start_logging();
+    if variable(declared::REGISTRAR_TABLE.name()).is_none() {
         let answer =
             |event: LambdaEvent<Value>| ready(missing::without_table(event.payload).map_err(|error| failed(&error)));
         return lambda_runtime::run(service_fn(answer)).await;
     }
-    let function = &init(access, codecs, pages, lookup).await?;
+    let function = &init(access, codecs, pages, variable).await?;
     let answer = move |event: LambdaEvent<Value>| async move {
         let limit = time::limit(SystemTime::now(), event.context.deadline());
         let answer = function.invoke(event.payload, limit).await;
@@ -94,7 +86,22 @@ fn failed(error: &crate::Error) -> Diagnostic {
     Diagnostic { error_type: "EventFailed".to_owned(), error_message: error.to_string() }
 }
 
-async fn init(
+pub(crate) fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
+}
+
+pub(crate) fn start_logging() {
+    // Below this level the runtime logs whole events, and the SDK signed requests, each with their credentials.
+    let no_secrets = Targets::new().with_default(LevelFilter::INFO).with_target("registrar", LevelFilter::TRACE);
+    // Lambda adds the time.
+    let lines = tracing_subscriber::fmt::layer().json().without_time().with_span_list(false).and_then(no_secrets);
+    start_log(lines, variable(declared::RUST_LOG.name()).as_deref());
+    for warning in unknown_variables(std::env::vars_os()) {
+        tracing::warn!("{warning}");
+    }
+}
+
+pub(crate) async fn init(
     access: Access,
     codecs: CodecOptions,
     pages: Option<&'static dyn Pages>,
@@ -120,11 +127,28 @@ async fn init(
         settings.registry.key_providers.push(Arc::new(listed));
     }
     let store = store.with_keys(keys.keyring);
+    let wants_feed = writes && settings.http.values.get(&declared::REGISTRAR_CHANGES);
     let service = service(Registry::new(store.clone(), settings.registry), settings.http);
     if timeout_at(end, service.prepare()).await.is_err() {
         tracing::warn!("the policy was not read at init");
     }
+    if wants_feed && !store.expects_feed() {
+        timeout_at(end, turn_feed_on(&service, &store))
+            .await
+            .map_err(|_| InitError("the feed was not turned on in time".to_owned()))??;
+    }
     Ok(Function { service, config, store, missing, secrets, audit_log, epilogue })
+}
+
+/// An instance that fails here would write changes that the feed lacks. But an old layout lasts until the operator upgrades it, and must
+/// not stop all writes until then.
+async fn turn_feed_on(service: &HttpService, store: &Store) -> Result<(), InitError> {
+    let Err(why) = service.turn_feed_on().await else { return Ok(()) };
+    if store.layout(false).await.is_ok_and(|layout| layout != Layout::Current) {
+        tracing::error!("{why}");
+        return Ok(());
+    }
+    Err(InitError(why))
 }
 
 fn served(

@@ -28,6 +28,7 @@ pub(crate) enum PageName {
     Lookup,
     Decode,
     Statistics,
+    Webhooks,
     Audit,
     Api,
     SignIn,

@@ -154,6 +154,8 @@ fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, Answer
         (PageName::Contexts, false) => pages::contexts::show(page, None).boxed(),
         (PageName::Contexts, true) => pages::contexts::change(page).boxed(),
         (PageName::Lookup, false) => pages::lookup::show(page).boxed(),
+        (PageName::Webhooks, false) => pages::webhooks::show(page).boxed(),
+        (PageName::Webhooks, true) => pages::webhooks::change(page).boxed(),
         (PageName::Statistics, false) => pages::statistics::show(page).boxed(),
         (PageName::Audit, false) => pages::audit::show(page).boxed(),
         (PageName::Api, false) => pages::api::show(page).boxed(),

@@ -5,7 +5,7 @@ use registrar_formats::Exceeded;
 use registrar_model::{
     AssociationType, ContextName, IdRange, RuleSetError, SchemaContent, SchemaId, Subject, Version, VersionSpec,
 };
-use registrar_store::StoreError;
+use registrar_store::{FeedError, StoreError};
 
 /// Why an operation fails.
 #[derive(Debug)]
@@ -54,6 +54,8 @@ pub enum RegistryError {
     NameNotStrict(Subject),
     /// A draft cannot be made, found or approved, or a registration needs one.
     Draft(DraftError),
+    /// The feed of changes cannot be read or switched.
+    Feed(FeedError),
     /// More than a setting allows.
     OverLimit(Limit),
     /// A configuration of more than this many bytes.

@@ -12,6 +12,7 @@ mod content_rules;
 mod deleting;
 mod drafts;
 mod error;
+mod feed;
 mod foreseen;
 mod kept;
 mod key_registry;
@@ -38,6 +39,7 @@ pub use backup::{History, InventoryPage, Original};
 pub use content_rules::ContentRuleError;
 pub use drafts::{DraftError, MAX_DRAFTS};
 pub use error::{Denied, InvalidMode, InvalidSchema, Limit, Posted, RegistryError};
+pub use feed::WEBHOOK;
 pub use foreseen::{AnswerCheck, ForeseenAnswer};
 pub use kept::Replay;
 pub use key_registry::{

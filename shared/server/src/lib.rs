@@ -5,6 +5,7 @@
 
 mod access;
 mod audit;
+mod changes;
 mod config_file;
 mod configuration;
 mod confluent;

@@ -8,13 +8,14 @@ use crate::shutdown::Signals;
 use crate::signing_key::GeneratedKey;
 use crate::telemetry::Background;
 use crate::tls::Tls;
-use crate::{access, audit, telemetry};
+use crate::{access, audit, changes, telemetry};
 use hyper_util::server::graceful::GracefulShutdown;
+use registrar_http::changes::FeedOptions;
 use registrar_http::{ServedPages, parse_key_file, service};
 use registrar_identity::read_key_file;
 use registrar_registry::Registry;
 use registrar_settings::{Values, declared};
-use registrar_store::Keyring;
+use registrar_store::{Bell, Keyring};
 use std::io::Write;
 use std::path::Path;
 use std::sync::Arc;
@@ -43,6 +44,7 @@ pub async fn serve(options: ServeOptions) -> Result<(), String> {
     settings.http.codecs.built_in = registrar_http_codecs::BUILT_IN;
     let tls = tls.map(Tls::open).transpose()?.map(Arc::new);
     let keys = key_file.map(|file| read_keys(&file)).transpose()?.unwrap_or_default();
+    let receivers = changes::receivers(&settings.http.values)?;
     let listener = TcpListener::bind(&listen).await.map_err(|error| format!("cannot listen on {listen}: {error}"))?;
     let address = listener.local_addr().map_err(|error| format!("cannot listen on {listen}: {error}"))?;
     let metrics = telemetry::listen(&settings.http.values).await?;
@@ -55,6 +57,10 @@ pub async fn serve(options: ServeOptions) -> Result<(), String> {
     settings.http.gate.mode = Some(access::mode(&settings.http.gate, &opened.store, address).await?);
     settings.http.pages.served = pages(&settings.http.values, &place, opened.is_read_only, tls.is_some());
     let may_write = !opened.is_read_only && !settings.http.replica;
+    settings.http.feed = FeedOptions { holds_requests: true, is_read_only: !may_write };
+    if !may_write && !receivers.is_empty() {
+        return Err("webhooks note their progress in the data, which this server may not write".to_owned());
+    }
     if may_write {
         tokio::spawn(audit::keep_expiring(opened.store.clone()));
     }
@@ -72,9 +78,13 @@ pub async fn serve(options: ServeOptions) -> Result<(), String> {
     let store = registry.store().clone();
     let service = service(registry, settings.http.clone());
     service.prepare().await;
+    if may_write {
+        let is_alone = !matches!(place, DataPlace::Table { .. });
+        changes::start(&service, &store, &settings.http.values, receivers, is_alone).await?;
+    }
     let acceptor = Acceptor::new(service, &settings.http, long_work);
     if let Some(metrics) = metrics {
-        tokio::spawn(metrics.serve(store, acceptor.clone(), may_write));
+        tokio::spawn(metrics.serve(store.clone(), acceptor.clone(), may_write));
     }
     let background = Background::start(settings.http.telemetry.traces);
     let scheme = if tls.is_some() { "https" } else { "http" };
@@ -83,7 +93,7 @@ pub async fn serve(options: ServeOptions) -> Result<(), String> {
         format!("registrar {} listening on {scheme}://{address}, data {place}{note}", env!("CARGO_PKG_VERSION"));
     // A closed stdout is no reason not to serve.
     let _ = writeln!(std::io::stdout(), "{ready}");
-    accept(listener, acceptor, tls, signals).await;
+    accept(listener, acceptor, tls, signals, store.bell()).await;
     background.finish().await;
     Ok(())
 }
@@ -105,7 +115,7 @@ pub fn read_keys(file: &Path) -> Result<Keyring, String> {
     text.and_then(|text| parse_key_file(&text)).map_err(|error| format!("key file {}: {error}", file.display()))
 }
 
-async fn accept(listener: TcpListener, acceptor: Acceptor, tls: Option<Arc<Tls>>, mut signals: Signals) {
+async fn accept(listener: TcpListener, acceptor: Acceptor, tls: Option<Arc<Tls>>, mut signals: Signals, bell: &Bell) {
     let connections = GracefulShutdown::new();
     let mut handshakes = JoinSet::new();
     loop {
@@ -128,6 +138,7 @@ async fn accept(listener: TcpListener, acceptor: Acceptor, tls: Option<Arc<Tls>>
         }
     }
     drop((listener, handshakes));
+    bell.close();
     if tokio::time::timeout(STOP_TIMEOUT, connections.shutdown()).await.is_err() {
         tracing::warn!("some requests were still running at the end");
     }

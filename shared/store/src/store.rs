@@ -1,6 +1,7 @@
 //! The handle on the table.
 
 use crate::access::Proviso;
+use crate::feed::FeedMemory;
 use crate::kept::{Keeper, Trace};
 use crate::protocol::deadline::Deadline;
 use crate::protocol::guards::ProtocolGuard;
@@ -30,7 +31,7 @@ pub struct Store {
     pub(crate) proviso: Option<Arc<Proviso>>,
     /// `None` unless the answer of the request may be kept.
     pub(crate) trace: Option<Arc<Trace>>,
-    /// `None` if changes leave no audit events.
+    /// `None` if no request makes the changes.
     pub(crate) author: Option<Arc<Author>>,
 }
 
@@ -45,6 +46,7 @@ pub(crate) struct Shared {
     pub(crate) configs: Arc<Configs>,
     /// `None` if the process keeps no answers.
     pub(crate) keeper: Option<Arc<Keeper>>,
+    pub(crate) feed: Arc<FeedMemory>,
     /// Whether a commit has changed the census since that was last asked.
     pub(crate) has_counted: Arc<AtomicBool>,
     /// Whether the table had layout 2 when that was last read. A commit checks it, so a wrong guess only costs an attempt.
@@ -71,6 +73,7 @@ impl Store {
                 bodies,
                 configs,
                 keeper: None,
+                feed: Arc::default(),
                 has_counted: Arc::default(),
                 saw_previous_layout: Arc::default(),
                 exact_hash,

@@ -84,7 +84,7 @@ impl TranscriptLine {
 pub(crate) fn without_times(text: &str) -> String {
     let times = ["ts", "asOf", "createTs", "updateTs", "time", "created", "expires", "since"];
     let timeless = times.into_iter().fold(without_key_uses(text), |text, name| masked_time(&text, name));
-    let ids = ["\"id\":\"", "\"keyId\":\"", "\"eventId\":\"", "\"detail\":\"", "\"key\":\"rk_"];
+    let ids = ["\"id\":\"", "\"keyId\":\"", "\"eventId\":\"", "\"detail\":\"", "\"key\":\"rk_", "\"cursor\":\"0-"];
     let steady = ids.into_iter().fold(timeless, |text, start| masked_id(&text, start));
     masked(&masked_guids(&masked_deks(&steady)), "\"commitId\":\"", |rest| {
         (&rest[rest.find('"').unwrap_or(rest.len())..], "(commit)")

@@ -1,5 +1,6 @@
 //! From a failure to status, `error_code` and message: one total match (rest-api.md §5).
 
+use super::changes::errors as changes;
 use super::common::posted::invalid_schema;
 use super::content_rules::errors as content_rules;
 use super::drafts::errors as drafts;
@@ -51,6 +52,7 @@ pub(crate) fn refusal(failure: Failure, route: Option<&Route>, legacy_conflict_c
         Failure::InvalidState => Refusal::new(Code::InvalidState, states::INVALID_STATE),
         Failure::NoCodecs => Refusal::new(Code::NotFound, "The codecs are off (REGISTRAR_CODECS; on AWS, Codecs)"),
         Failure::NoSearch => Refusal::new(Code::NotFound, "The search is off (REGISTRAR_SEARCH; on AWS, Search)"),
+        Failure::NoFeedOfReplica => Refusal::new(Code::FeedOff, changes::OF_REPLICA),
         Failure::Replica => {
             Refusal::new(Code::Denied, "This registry is a read-only replica; send changes to the region that writes")
         }
@@ -150,6 +152,7 @@ fn of_registry(error: RegistryError, route: Option<&Route>) -> Refusal {
         }
         Error::NameNotStrict(subject) => (Code::InvalidSubject, drafts::not_strict(&subject)),
         Error::Draft(error) => drafts::refusal(error),
+        Error::Feed(error) => return changes::refusal(error, |error| of_registry(error.into(), route)),
         Error::OverLimit(limit) => over_limit(limit),
         Error::ConfigTooLarge(limit) => {
             (Code::SchemaTooLarge, format!("The configuration is larger than the limit of {limit} bytes"))

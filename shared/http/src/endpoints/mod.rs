@@ -8,6 +8,7 @@ pub(crate) mod access;
 pub(crate) mod associations;
 pub(crate) mod audit;
 pub(crate) mod backup;
+pub(crate) mod changes;
 pub(crate) mod common;
 pub(crate) mod compatibility;
 pub(crate) mod config;

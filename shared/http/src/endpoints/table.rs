@@ -21,6 +21,7 @@ use super::access::{keys, policy};
 use super::associations::routes as associations;
 use super::audit::routes as audit;
 use super::backup;
+use super::changes::{feed, webhooks};
 use super::compatibility::routes as compatibility;
 use super::config::routes as config;
 use super::content_rules::routes as content_rules;
@@ -132,6 +133,8 @@ pub static ROUTES: &[&Route] = &[
     &server::CLUSTER,
     &server::VERSION,
     &audit::LIST,
+    &feed::LIST,
+    &feed::SWITCH,
     &messages::DECODE,
     &messages::ENCODE,
     &policy::EXPLAIN,
@@ -145,6 +148,10 @@ pub static ROUTES: &[&Route] = &[
     &keys::ROTATE,
     &policy::GET,
     &policy::PUT,
+    &webhooks::LIST,
+    &webhooks::FORGET,
+    &webhooks::DEAD_LETTERS,
+    &webhooks::RESEND,
 ];
 
 #[cfg(test)]

@@ -38,6 +38,8 @@ pub(crate) enum Failure {
     NoCodecs,
     /// A search, which is off.
     NoSearch,
+    /// A read of the feed in a replica, whose items arrive in any order.
+    NoFeedOfReplica,
     /// A write to a replica.
     Replica,
     /// A missing body; its name in the message.

@@ -104,6 +104,15 @@ impl HttpService {
         }
     }
 
+    /// Turns the feed of changes on at the start of a process. The error is one line.
+    pub async fn turn_feed_on(&self) -> Result<(), String> {
+        let registry = self.shared.registry.for_request(&self.deadline());
+        let registry = self.shared.options.audit.authored(registry, "switchChanges", None, &HeaderMap::new());
+        let Err(error) = registry.switch_feed(true).await else { return Ok(()) };
+        let Refusal { message, detail, .. } = self.refusal(error.into(), None);
+        Err(detail.map_or_else(|| message.clone(), |detail| format!("{message}: {detail}")))
+    }
+
     /// Answers one request, within the time that the options give it. A panic below is a 500 and a line in the log.
     pub async fn answer(&self, request: Request<Bytes>) -> Response<Bytes> {
         self.answer_watched(request, &self.deadline()).await

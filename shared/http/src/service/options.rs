@@ -1,6 +1,7 @@
 //! Options of the HTTP layer.
 
 use crate::audit::AuditOptions;
+use crate::changes::FeedOptions;
 use crate::protocol::pagination::Limits;
 use crate::protocol::reply::ReplyOptions;
 use crate::{AllowedOrigins, CodecOptions, GateOptions, KeptOptions, PageOptions, ResponseHeaders, Telemetry};
@@ -33,6 +34,8 @@ pub struct HttpOptions {
     pub kept: KeptOptions,
     /// Whether the table is a replica of another region's. Then every write is refused.
     pub replica: bool,
+    /// What the process can do for a reader of the feed.
+    pub feed: FeedOptions,
     /// Prefix in front of every path: empty, or with a slash in front and without one at the end.
     pub base_path: String,
     /// Longest request body in bytes; a longer one is 413.
@@ -105,6 +108,7 @@ impl HttpOptions {
             telemetry: Telemetry::default(),
             kept: KeptOptions::default(),
             replica: values.get(&declared::REGISTRAR_REPLICA),
+            feed: FeedOptions::default(),
             base_path: values.get(&declared::REGISTRAR_BASE_PATH),
             max_body_bytes: values.get(&declared::REGISTRAR_MAX_BODY_BYTES),
             max_nesting: values.get(&declared::REGISTRAR_MAX_NESTING),

@@ -152,6 +152,7 @@ fn navigation(page: &Page<'_>) -> Markup {
         (PageName::Decode, "Decode", true),
         (PageName::Contexts, "Contexts", true),
         (PageName::Settings, "Settings", page.may(Action::ReadConfig, Resource::of_scope(&scope))),
+        (PageName::Webhooks, "Webhooks", page.may(Action::ReadAudit, Resource::Registry)),
         (PageName::Statistics, "Statistics", page.may(Action::ReadAudit, Resource::Registry)),
         (PageName::Audit, "Audit", page.standing.as_ref().is_some_and(Standing::may_audit)),
         (PageName::Api, "API", page.may(Action::ReadServer, Resource::Registry)),

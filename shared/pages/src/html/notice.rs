@@ -20,6 +20,7 @@ pub(crate) enum Done {
     Discarded,
     Deleted,
     DeletedPermanently,
+    Resending,
     Restored,
     Saved,
     SignedOut,
@@ -40,6 +41,7 @@ impl Render for Done {
             Self::Discarded => "The draft is discarded.",
             Self::Deleted => "Soft-deleted. Records with its id can still be read, and it can be restored.",
             Self::DeletedPermanently => "Deleted permanently.",
+            Self::Resending => "The webhook will send again. Load this page again to see the result.",
             Self::Restored => "Restored.",
             Self::Saved => "Saved.",
             Self::SignedOut => "You are signed out.",
@@ -78,11 +80,10 @@ pub(crate) fn part(shown: Result<Markup, PageError>) -> Result<Markup, PageError
 /// A word with the colour of its meaning.
 pub(crate) fn badge(word: &str) -> Markup {
     let tone = match word {
-        "live" | "compatible" | "passed" | "added" => "good",
-        "deprecated" | "undecided" | "changed" | "warning" | "WARN" | "IMPORT" | "READONLY" | "READONLY_OVERRIDE" => {
-            "warn"
-        }
-        "deleted" | "disabled" | "incompatible" | "failed" | "removed" | "ERROR" | "unauthorized" => "bad",
+        "live" | "active" | "compatible" | "passed" | "added" => "good",
+        "deprecated" | "retrying" | "undecided" | "changed" | "warning" | "WARN" | "IMPORT" | "READONLY"
+        | "READONLY_OVERRIDE" => "warn",
+        "deleted" | "stopped" | "disabled" | "incompatible" | "failed" | "removed" | "ERROR" | "unauthorized" => "bad",
         _ => "plain",
     };
     html! {

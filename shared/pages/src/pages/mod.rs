@@ -26,3 +26,4 @@ pub(crate) mod subject;
 pub(crate) mod subjects;
 pub(crate) mod version;
 pub(crate) mod versions;
+pub(crate) mod webhooks;

@@ -231,6 +231,7 @@ impl Registration<'_> {
         Effect {
             version: Some((self.version, id)),
             after: Some(self.candidate.keys.hash),
+            schema: Some((self.candidate.keys.guid, self.candidate.content.schema_type)),
             ..Effect::new(&self.state.subject, outcome)
         }
     }
@@ -241,7 +242,7 @@ impl Registration<'_> {
         let others = if self.import.is_some() { OTHER_ACTIONS_OF_IMPORT } else { OTHER_ACTIONS };
         let others = others + self.claims.approval().map_or(0, |_| Approval::ACTIONS);
         let latest = self.targets.iter().filter(|target| target.must_be_latest).count();
-        let room = MAX_ACTIONS.saturating_sub(others + latest);
+        let room = MAX_ACTIONS.saturating_sub(others + latest + self.state.seen().feed_actions());
         if self.targets.is_empty() { room / 2 } else { (room / 3).min((MAX_REFERENCES / self.targets.len()).max(1)) }
     }
 }

@@ -4,6 +4,7 @@ mod census;
 mod concurrency;
 mod drafts;
 mod equal_contents;
+mod feed;
 mod guards;
 mod id_ranges;
 mod lost_answers;

@@ -24,13 +24,16 @@ pub(crate) async fn keep_copying(store: Store, path: PathBuf, delay_seconds: u64
     }
 }
 
-/// Removes expired events for ever. A folder has no other expiry, and a table may lack DynamoDB's.
+/// Removes expired events, and expired changes of the feed, for ever. A folder has no other expiry, and a table may lack DynamoDB's.
 pub(crate) async fn keep_expiring(store: Store) {
     // The start stays quick, and a process that lives for one test makes no calls of its own.
     sleep(Duration::from_mins(10)).await;
     loop {
         if let Err(error) = store.for_request(&Deadline::new(BATCH_TIME)).remove_expired_events().await {
             tracing::warn!(%error, "expired audit events were not removed");
+        }
+        if let Err(error) = store.for_request(&Deadline::new(BATCH_TIME)).remove_expired_changes().await {
+            tracing::warn!(%error, "expired changes were not removed");
         }
         sleep(Duration::from_hours(1)).await;
     }

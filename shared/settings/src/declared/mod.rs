@@ -1,6 +1,7 @@
 //! The settings, in one file for each group. A static has the name of its environment variable.
 
 mod access;
+mod changes;
 mod commands;
 mod data;
 mod functions;
@@ -13,6 +14,7 @@ mod responses;
 mod web_ui;
 
 pub use access::*;
+pub use changes::*;
 pub use commands::*;
 pub use data::*;
 pub use functions::*;
@@ -34,6 +36,7 @@ pub static GROUPS: &[&Group] = &[
     &registry::GROUP,
     &responses::GROUP,
     &web_ui::GROUP,
+    &changes::GROUP,
     &limits::GROUP,
     &pagination::GROUP,
     &monitoring::GROUP,
@@ -45,6 +48,7 @@ pub static GROUPS: &[&Group] = &[
 pub(crate) static ALTERNATIVES: &[&[&str]] = &[
     &[REGISTRAR_DATA.name(), REGISTRAR_IN_MEMORY.name(), REGISTRAR_TABLE.name()],
     &[REGISTRAR_ISSUERS.name(), REGISTRAR_ISSUERS_FILE.name()],
+    &[REGISTRAR_WEBHOOKS.name(), REGISTRAR_WEBHOOKS_FILE.name()],
 ];
 
 /// Returns every setting.

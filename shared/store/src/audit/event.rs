@@ -4,7 +4,7 @@ use super::key::EVENT_PREFIX;
 use crate::StoreError;
 use crate::table::attributes::{Attributes, binary, number, text};
 use crate::table::{Item, Value};
-use registrar_model::{SchemaId, Sha256Hash, Subject, Version};
+use registrar_model::{Guid, SchemaId, SchemaType, Sha256Hash, Subject, Version};
 use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
@@ -61,8 +61,20 @@ pub struct Author {
     pub operation: Cow<'static, str>,
     /// Its `X-Request-ID`.
     pub request_id: String,
-    /// When its events expire, in seconds since the epoch.
+    /// When its audit events expire, in seconds since the epoch; 0 if it leaves none.
     pub expires: u64,
+}
+
+impl Author {
+    /// The author of a change that no request has made.
+    pub(super) fn nobody() -> Self {
+        let (principal, method) = ("anonymous".into(), "anonymous".into());
+        Self { principal, method, key_id: None, operation: "none".into(), request_id: "none".to_owned(), expires: 0 }
+    }
+
+    pub(crate) fn is_audited(&self) -> bool {
+        self.expires > 0
+    }
 }
 
 /// What a transaction does to one subject or scope.
@@ -74,6 +86,8 @@ pub struct Effect {
     pub outcome: Cow<'static, str>,
     /// The version and its schema id.
     pub version: Option<(Version, SchemaId)>,
+    /// The guid and the language of a new version. Only the feed keeps them.
+    pub schema: Option<(Guid, SchemaType)>,
     /// The fingerprint of the schema or configuration before the change.
     pub before: Option<Sha256Hash>,
     /// The same afterwards.
@@ -87,8 +101,17 @@ pub struct Effect {
 impl Effect {
     /// An effect of which nothing more is to say.
     pub fn new(subject: &Subject, outcome: &'static str) -> Self {
-        let (version, before, after, detail, is_unauthorized) = Default::default();
-        Self { subject: subject.clone(), outcome: outcome.into(), version, before, after, detail, is_unauthorized }
+        let (version, schema, before, after, detail, is_unauthorized) = Default::default();
+        Self {
+            subject: subject.clone(),
+            outcome: outcome.into(),
+            version,
+            schema,
+            before,
+            after,
+            detail,
+            is_unauthorized,
+        }
     }
 
     /// The same effect with a detail.
@@ -111,7 +134,7 @@ pub struct AuditEvent {
 
 impl AuditEvent {
     /// The names are written out, for readers of the table's stream. DynamoDB deletes items by `expires`.
-    pub(super) fn attributes(&self) -> Vec<(&'static str, Value<'static>)> {
+    pub(crate) fn attributes(&self) -> Vec<(&'static str, Value<'static>)> {
         let (author, effect) = (&self.author, &self.effect);
         let all = [
             ("after", effect.after.map(|hash| binary(hash.0))),
@@ -135,8 +158,13 @@ impl AuditEvent {
     }
 
     pub(super) fn decode(item: &Item) -> Result<Self, StoreError> {
-        let (key, item) = (item.sort_key(), Attributes::of(item));
+        let key = item.sort_key();
         let id = key.strip_prefix(EVENT_PREFIX).and_then(EventId::parse);
+        Self::decode_as(id.ok_or_else(|| StoreError::Broken(format!("event key {key}")))?, item)
+    }
+
+    pub(crate) fn decode_as(id: EventId, item: &Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(item);
         let owned = |name| item.text(name).map(str::to_owned);
         let author = Author {
             principal: owned("principal")?.into(),
@@ -144,30 +172,27 @@ impl AuditEvent {
             key_id: item.optional_text("key")?.map(str::to_owned),
             operation: owned("operation")?.into(),
             request_id: owned("request")?,
-            expires: item.number(EXPIRES)?,
+            expires: item.count(EXPIRES)?,
         };
         let version = item.optional_number("version")?.and_then(Version::new);
         let effect = Effect {
             subject: Subject::parse(item.text("subject")?),
             outcome: owned("outcome")?.into(),
             version: version.zip(item.optional_number("id")?.and_then(SchemaId::new)),
+            schema: None,
             before: item.optional_digest("before")?.map(Sha256Hash),
             after: item.optional_digest("after")?.map(Sha256Hash),
             detail: item.optional_text("detail")?.map(str::to_owned),
             is_unauthorized: item.flag("unauthorized")?,
         };
-        Ok(Self {
-            id: id.ok_or_else(|| StoreError::Broken(format!("event key {key}")))?,
-            author: Arc::new(author),
-            effect,
-        })
+        Ok(Self { id, author: Arc::new(author), effect })
     }
 
     /// An open registry has no principal to tell, so there the line needs the level `debug`.
     pub(crate) fn log(&self) {
         let (author, effect) = (&self.author, &self.effect);
         let is_open = author.method == "anonymous" && !effect.is_unauthorized;
-        if is_open && !tracing::enabled!(target: "registrar::audit", Level::DEBUG) {
+        if !author.is_audited() || (is_open && !tracing::enabled!(target: "registrar::audit", Level::DEBUG)) {
             return;
         }
         tracing::info!(

@@ -40,16 +40,20 @@ impl Store {
         Self { author: Some(Arc::new(author)), ..self }
     }
 
-    /// Makes the events of a plan's effects, and adds their items to it.
-    pub(crate) fn add_events(&self, plan: &mut Plan) -> Vec<AuditEvent> {
-        let Some(author) = &self.author else { return Vec::new() };
+    /// Makes the events of a plan's effects, if the audit or the feed wants them, and adds the items of the audit to it.
+    pub(crate) fn add_events(&self, plan: &mut Plan, is_fed: bool) -> Vec<AuditEvent> {
+        let author = match &self.author {
+            Some(author) if is_fed || author.is_audited() => author,
+            None if is_fed => &Arc::new(Author::nobody()),
+            _ => return Vec::new(),
+        };
         let now = self.runtime().now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let micros = u64::try_from(now.as_micros()).unwrap_or(u64::MAX);
         let mut events = Vec::new();
         for effect in std::mem::take(&mut plan.effects) {
             let id = EventId { micros, random: (self.runtime().entropy.next() >> 32) as u32 };
             let event = AuditEvent { id, author: Arc::clone(author), effect };
-            for key in event.keys() {
+            for key in event.keys().into_iter().filter(|_| author.is_audited()) {
                 plan.push(key, Change::Put(event.attributes()), Vec::new());
             }
             events.push(event);

@@ -39,12 +39,19 @@ impl Store {
                 item.push((WRITTEN, number(self.runtime().now_millis())));
             }
         }
-        let events = self.add_events(&mut plan);
+        let is_fed = self.bind_to_switch(&mut plan);
+        let events = self.add_events(&mut plan, is_fed);
+        if is_fed {
+            Box::pin(self.add_to_outbox(&mut plan, &events)).await?;
+        }
         plan.count(self.runtime().now_millis());
         let counts = plan.counts;
         let outcome = self.send_plan(plan).await?;
         if outcome == Outcome::Committed {
             self.count_commit(counts);
+            if is_fed {
+                self.note_fed();
+            }
             events.iter().for_each(AuditEvent::log);
             for intent in &released {
                 // The change is complete without this, so the client gets its answer.
@@ -58,9 +65,10 @@ impl Store {
 
     /// Sends a plan under the condition that the table has the layout that the plan was made for.
     pub(crate) async fn send_plan(&self, plan: Plan) -> Result<Outcome, StoreError> {
-        let Plan { name, mut actions, layout: read, raise, held_until, .. } = plan;
+        let Plan { name, mut actions, layout: read, raise, held_until, expects_feed, .. } = plan;
         let layout = read.unwrap_or_else(|| self.last_layout());
         let guard = self.guard_in(&mut actions);
+        actions[guard].guards.extend(expects_feed.map(crate::feed::switch::guard));
         let decisive = actions.iter().map(is_decisive).collect();
         let scope = actions.iter().find_map(changed_scope);
         let raises = if layout == Layout::Current { self.raises(raise, &actions) } else { Vec::new() };

@@ -14,7 +14,7 @@ pub enum PlanName {
     Register,
     /// The notice of new pins at their targets. Each of its writes is sent alone.
     Pin,
-    /// The removal of pins and chunks that no version holds, or of expired events.
+    /// The removal of pins and chunks that no version holds, or of expired events; and the housekeeping of the feed.
     Clear,
     /// A soft delete of a version.
     DeleteVersion,

@@ -12,6 +12,7 @@ use crate::audit::key::{event_sk, events_copied_pk, events_pk};
 use crate::census::key::{BASE_SK, census_pk, census_sk};
 use crate::contexts::key::CONTEXTS_PK;
 use crate::drafts::key::{DRAFTS, draft_sk};
+use crate::feed::key::{FEED_PK, LOG_PK, Lane, letters_pk, position_sk, progress_pk};
 use crate::kept::epochs::answer_epoch_pk;
 use crate::key_registry::key::{KEKS_PK, dek_sk, deks_pk};
 use crate::references::intent::IntentId;
@@ -131,6 +132,18 @@ pub enum Key {
     EventByTime(EventId),
     /// How far the events are copied to the sink of this name.
     EventsCopied(String),
+    /// The head of the feed.
+    Feed,
+    /// How many changes of a subject have entered the outbox.
+    Turn(Lane),
+    /// One of them that has no number yet.
+    Outbox(Lane, u64),
+    /// A change in the log, by its number.
+    Logged(u64),
+    /// How far a consumer of the feed has come, by its kind and name.
+    Progress(&'static str, String),
+    /// A change that a consumer has given up.
+    DeadLetter(String, u64),
     /// One counter of subjects, versions and schemas.
     Census(u8),
     /// The numbers that the counters lack.
@@ -187,6 +200,12 @@ impl Key {
             Self::AnswerEpoch(shard) => answer_epoch_pk(*shard),
             Self::EventByTime(id) => events_pk(id.shard()),
             Self::EventsCopied(sink) => events_copied_pk(sink),
+            Self::Feed => FEED_PK.to_owned(),
+            Self::Turn(lane) => lane.turn_pk(),
+            Self::Outbox(lane, _) => lane.outbox_pk(),
+            Self::Logged(_) => LOG_PK.to_owned(),
+            Self::Progress(kind, _) => progress_pk(kind),
+            Self::DeadLetter(consumer, _) => letters_pk(consumer),
             Self::Census(counter) => census_pk(counter % SHARDS),
             Self::CensusBase => census_pk(0),
             Self::OldCensus(shard) => census_pk(*shard),
@@ -231,6 +250,9 @@ impl Key {
             Self::Dek(name) => dek_sk(name),
             Self::ListedKey(id) | Self::KeyUse(id) => id.to_string(),
             Self::Event(_, id) | Self::EventByTime(id) => event_sk(*id),
+            Self::Outbox(lane, turn) => lane.outbox_sk(*turn),
+            Self::Logged(position) | Self::DeadLetter(_, position) => position_sk(*position),
+            Self::Progress(_, name) => name.clone(),
             Self::Census(counter) => census_sk(*counter),
             Self::CensusBase => BASE_SK.to_owned(),
             Self::KeyCopy(..)
@@ -238,6 +260,8 @@ impl Key {
             | Self::Epoch(_)
             | Self::AnswerEpoch(_)
             | Self::EventsCopied(_)
+            | Self::Feed
+            | Self::Turn(_)
             | Self::Settings(..)
             | Self::Schema(..)
             | Self::Fingerprint(..)

@@ -24,6 +24,10 @@ pub struct Plan {
     pub(crate) raise: Raise,
     /// Until when the settings that it checks are held, in milliseconds since the epoch.
     pub(crate) held_until: u64,
+    /// The switch of the feed, if a guard item was read for it.
+    pub(crate) has_feed: Option<bool>,
+    /// Otherwise, the switch that it assumes and has as a condition.
+    pub(crate) expects_feed: Option<bool>,
     /// How it changes the census.
     pub(crate) counts: Counts,
 }
@@ -117,6 +121,12 @@ pub enum GuardName {
     KeyRevision,
     /// The policy is as it was read.
     PolicyEpoch,
+    /// The switch of the feed is as the process remembers it. Like the next two, it belongs to no single kind of transaction.
+    SwitchSeen,
+    /// No other change of the subject has entered the outbox since its turn was read.
+    TurnSeen,
+    /// The head of the feed is as it was read.
+    FeedSeen,
 }
 
 impl Plan {
@@ -130,8 +140,15 @@ impl Plan {
             layout: None,
             raise: name.raises(),
             held_until: 0,
+            has_feed: None,
+            expects_feed: None,
             counts: Counts::default(),
         }
+    }
+
+    /// The most actions that the feed adds to it at its commit.
+    pub(crate) fn feed_actions(&self) -> usize {
+        if self.has_feed == Some(false) { 0 } else { crate::feed::MOST_ACTIONS }
     }
 
     /// Adds an action, whose conditions must be among those of the transaction.

@@ -39,6 +39,8 @@ pub struct SettingsItem {
     pub(crate) config_apart: bool,
     /// The layout of the table, which the guard items of the shared scope name from the first start on.
     pub layout: Option<Layout>,
+    /// Whether the feed of changes is on; only in the shared scope.
+    pub has_feed: bool,
     /// Until when, in milliseconds since the epoch, writers are asked to wait for a change of these settings.
     pub(crate) held_until: u64,
 }
@@ -58,6 +60,7 @@ impl SettingsItem {
         };
         Ok(Self {
             config_apart: item.get(APART).is_some(),
+            has_feed: crate::feed::switch::is_on_in(&item)?,
             held_until: item.count(HELD_UNTIL)?,
             layout: layout::in_guard(&item)?,
             revision: item.count(REVISION)?,

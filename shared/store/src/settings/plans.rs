@@ -92,6 +92,10 @@ pub struct SettingsChange<'a> {
 pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
     let mut plan = Plan::new(PlanName::SetScope);
     let mut item = vec![(REVISION, number(change.revision + 1))];
+    if *change.scope == Scope::Shared {
+        plan.has_feed = Some(change.after.has_feed);
+        item.extend(change.after.has_feed.then(|| crate::feed::switch::attribute(true)));
+    }
     let mut configs = Vec::new();
     let parts = [
         (Part::Own, &change.after.own, CONFIG, MODE),

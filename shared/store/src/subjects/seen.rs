@@ -21,12 +21,20 @@ pub struct SettingsSeen {
     pub revision: u64,
     layout: Option<Layout>,
     held_until: u64,
+    has_feed: bool,
 }
 
 impl SettingsSeen {
     /// The copy that was read as `item`.
     pub fn new(scope: Scope, copy: u8, item: &SettingsItem) -> Self {
-        Self { scope, copy, revision: item.revision, layout: item.layout, held_until: item.held_until }
+        Self {
+            scope,
+            copy,
+            revision: item.revision,
+            layout: item.layout,
+            held_until: item.held_until,
+            has_feed: item.has_feed,
+        }
     }
 
     /// Makes the transaction depend on these settings.
@@ -35,6 +43,9 @@ impl SettingsSeen {
         plan.push(Key::Settings(self.scope.clone(), self.copy), Change::Check, vec![guard]);
         plan.layout = plan.layout.or(self.layout);
         plan.held_until = plan.held_until.max(self.held_until);
+        if self.scope == Scope::Shared {
+            plan.has_feed = Some(self.has_feed);
+        }
     }
 }
 
@@ -50,6 +61,11 @@ pub struct Seen<'a> {
 }
 
 impl Seen<'_> {
+    /// The most actions that the feed adds to the transaction.
+    pub fn feed_actions(&self) -> usize {
+        if self.settings.iter().any(|seen| seen.has_feed) { crate::feed::MOST_ACTIONS } else { 0 }
+    }
+
     /// The revision of the head after the transaction.
     pub(crate) fn next_revision(&self) -> u64 {
         self.head.revision + 1

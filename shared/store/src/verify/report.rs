@@ -6,6 +6,7 @@ use super::Items;
 use crate::access::invariants::is_note;
 use crate::census::invariants::check_census;
 use crate::content_rules::invariants::check_content_rules;
+use crate::feed::key::is_of_feed;
 use crate::protocol::key::SHARDS;
 use crate::references::invariants::check_references;
 use crate::references::key::intent_pk;
@@ -165,7 +166,7 @@ impl Invariants<'_> {
         check_content_rules(found, report);
         for key in found.keys().filter(|key| !report.expected.contains(key) && !allowed.contains(*key)) {
             // Hints may exist before and after they are true.
-            if !is_namespace(key) && hinted_subject(key).is_none() && !is_note(key) {
+            if !is_namespace(key) && hinted_subject(key).is_none() && !is_note(key) && !is_of_feed(key) {
                 report.violations.push(format!("left over: {key:?}"));
             }
         }

@@ -42,6 +42,7 @@ pub(super) enum Change {
     Context,
     Kek,
     Deks,
+    Feed,
     Keys,
     Policy,
 }
@@ -91,6 +92,7 @@ impl Pair<'_> {
             ["KEY"] => vec![(partition(""), Change::Keys)],
             ["KEK"] if self.differs("bd") => vec![(partition(""), Change::Kek)],
             ["DEK", _] => vec![(partition(sk.split('\u{1}').next().unwrap_or_default()), Change::Deks)],
+            ["FEED"] if self.differs("fd") => vec![(partition(""), Change::Feed)],
             ["POL"] => vec![(partition(""), Change::Policy)],
             ["CTX"] if !is_kept || self.differs("ds") => vec![(partition(&format!(":{sk}:")), Change::Context)],
             ["CFG", "", "0"] => {

@@ -112,6 +112,13 @@ impl Contents {
         if pk.starts_with("KEY") || pk.starts_with("POL") {
             return Some(without_secrets(&format!("{pk} {sk} {:?}", ["tag", "gr", "ce"].map(|name| item.get(name)))));
         }
+        // The feed has random stamps, and the ids of events.
+        if pk == "FEED" || pk.starts_with("OUT/") {
+            return Some(format!(
+                "{pk} {sk} {:?}",
+                ["fd", "n", "outcome", "subject", "version"].map(|name| item.get(name))
+            ));
+        }
         // The entries of a list of drafts have times. The audit of the table compares them with the items of the drafts.
         if sk == "DR" {
             return Some(format!("{pk} {sk} {:?}", ["dr", "n"].map(|name| item.get(name))));

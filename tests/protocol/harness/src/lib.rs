@@ -33,5 +33,5 @@ pub use faults::{Fault, Faults, Point, Stop};
 pub use in_memory::InMemory;
 pub use keys::TestKey;
 pub use meter::{Meter, Usage};
-pub use runtime::{Clock, instant_runtime};
+pub use runtime::{Clock, instant_runtime, runtime_ahead};
 pub use table::TestTable;

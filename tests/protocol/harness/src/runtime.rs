@@ -23,8 +23,13 @@ const LONGEST_WAIT: Duration = Duration::from_millis(20);
 /// time-outs (of a second or more) never end. Random numbers follow from the seed. If the database is another process,
 /// a wait takes a few milliseconds.
 pub fn instant_runtime(seed: u64) -> Runtime {
+    runtime_ahead(seed, Duration::ZERO)
+}
+
+/// As [`instant_runtime`], with a clock that is ahead of the others.
+pub fn runtime_ahead(seed: u64, ahead: Duration) -> Runtime {
     Runtime {
-        clock: SharedTimeSource::new(TickingClock::default()),
+        clock: SharedTimeSource::new(TickingClock { ahead, ..TickingClock::default() }),
         sleep: SharedAsyncSleep::new(InstantSleep),
         entropy: Arc::new(SeededEntropy(AtomicU64::new(seed))),
     }
@@ -55,12 +60,13 @@ impl TimeSource for Clock {
 #[derive(Debug, Default)]
 struct TickingClock {
     looks: AtomicU64,
+    ahead: Duration,
 }
 
 impl TimeSource for TickingClock {
     fn now(&self) -> SystemTime {
         let looks = u32::try_from(self.looks.fetch_add(1, Ordering::Relaxed)).unwrap_or(u32::MAX);
-        UNIX_EPOCH + START + TICK * looks
+        UNIX_EPOCH + START + self.ahead + TICK * looks
     }
 }
 

@@ -15,6 +15,7 @@ mod draw;
 pub mod drive;
 pub mod explain;
 pub mod explore;
+pub mod feed;
 pub mod ground;
 pub mod kept;
 pub mod key_registry;

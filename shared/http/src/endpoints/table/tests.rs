@@ -122,12 +122,15 @@ fn writes_are_marked() {
         "POST /subjects/{subject}/versions/{version}/disable",
         "POST /subjects/{subject}/versions/{version}/enable",
         "POST /subjects/{subject}/versions/{version}/undelete",
+        "PUT /x/changes",
         "POST /x/backup",
         "POST /x/restore",
         "POST /x/keys",
         "DELETE /x/keys/{keyId}",
         "POST /x/keys/{keyId}/rotate",
         "PUT /x/policy",
+        "DELETE /x/webhooks/{webhook}",
+        "POST /x/webhooks/{webhook}/resend",
     ];
     assert_eq!(writing, expected);
 }

@@ -1,0 +1,156 @@
+//! `registrar watch`: the route `/x/changes`, followed until a signal.
+
+use crate::client::ClientFlags;
+use crate::failure::{Exit, Failure};
+use crate::help::online;
+use crate::output::{Output, lines, note};
+use clap::Args;
+use registrar_api::{Change, Changes};
+use registrar_client::{RegistryClient, Transport, Whole, calls};
+use registrar_model::NamePattern;
+use registrar_server::Signals;
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+use tokio::time::{Instant, sleep, sleep_until};
+
+/// How long the server may hold a request.
+const WAIT_SECONDS: u32 = 10;
+/// The time between two requests to a server that answers at once, and after a failure.
+const POLL: Duration = Duration::from_secs(1);
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&[
+    "registrar watch --subject 'orders-*'",
+    "registrar watch --cursor-file changes.cursor --once --output json",
+]))]
+pub(crate) struct Watch {
+    /// Go on after the cursor in this file, and save the cursor there after each printed page
+    #[arg(long, value_name = "FILE")]
+    cursor_file: Option<PathBuf>,
+    /// Where to begin if there is no saved cursor: now, oldest, or a cursor
+    #[arg(long, value_name = "PLACE", default_value = "now")]
+    from: String,
+    /// Only changes of this subject; it may end with *, and may be repeated
+    #[arg(long = "subject", value_name = "PATTERN", value_parser = pattern)]
+    subjects: Vec<NamePattern>,
+    /// Only changes of this type, such as registered; it may end with *, and may be repeated
+    #[arg(long = "type", value_name = "PATTERN", value_parser = type_pattern)]
+    types: Vec<NamePattern>,
+    /// Stop at the end of the feed
+    #[arg(long)]
+    once: bool,
+    #[command(flatten)]
+    flags: ClientFlags,
+}
+
+impl Watch {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
+        let client = self.flags.open().await?;
+        tokio::select! {
+            done = self.follow(&client) => done,
+            () = signals.wait() => Ok(()),
+        }
+    }
+
+    async fn follow(&self, client: &RegistryClient) -> Result<(), Failure> {
+        let mut saved = self.cursor_file.as_deref().map(read_cursor).transpose()?.flatten();
+        let mut after = saved.clone().or_else(|| Some(self.from.clone()).filter(|from| from != "oldest"));
+        let (mut has_answered, mut is_down) = (false, false);
+        loop {
+            let (began, wait) = (Instant::now(), (has_answered && !self.once).then_some(WAIT_SECONDS));
+            let page = match client.call(calls::changes(after.as_deref()).with_each("wait", wait).whole()).await {
+                Err(failure) if failure.exit == Exit::Unavailable && wait.is_some() => {
+                    if !std::mem::replace(&mut is_down, true) {
+                        note(&format!("{failure}; trying again"));
+                    }
+                    sleep(POLL).await;
+                    continue;
+                }
+                page => page?,
+            };
+            (has_answered, is_down) = (true, false);
+            match self.print(&page) {
+                // The reader has not seen this page, so the cursor stays before it.
+                Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(()),
+                printed => printed.map_err(|error| format!("cannot print the changes: {error}"))?,
+            }
+            let Changes { changes, cursor, position, latest } = page.typed;
+            if let Some(file) = self.cursor_file.as_deref().filter(|_| saved.as_ref() != Some(&cursor)) {
+                save_cursor(file, &cursor).map_err(|error| format!("cannot write {}: {error}", file.display()))?;
+                saved = Some(cursor.clone());
+            }
+            after = Some(cursor);
+            if position >= latest && self.once {
+                return Ok(());
+            }
+            if position >= latest && changes.is_empty() && wait.is_some() {
+                sleep_until(began + POLL).await;
+            }
+        }
+    }
+
+    /// Prints one line for each change, also as JSON.
+    fn print(&self, Whole { typed, json }: &Whole<Changes>) -> io::Result<()> {
+        let mut out = io::stdout().lock();
+        for (at, change) in typed.changes.iter().enumerate().filter(|(_, change)| self.wants(change)) {
+            match self.flags.server.output {
+                Output::Json => writeln!(out, "{}", json["changes"][at])?,
+                Output::Table => writeln!(out, "{}", lines([describe(change)]))?,
+            }
+        }
+        out.flush()
+    }
+
+    fn wants(&self, change: &Change) -> bool {
+        let has = |patterns: &[NamePattern], name| patterns.is_empty() || patterns.iter().any(|one| one.matches(name));
+        has(&self.subjects, change.subject.as_deref().unwrap_or_default()) && has(&self.types, outcome(&change.kind))
+    }
+}
+
+/// Returns a change in one line for people.
+pub(crate) fn describe(change: &Change) -> String {
+    let (data, mut words) = (&change.data, vec![change.time.clone(), outcome(&change.kind).to_owned()]);
+    words.extend(change.subject.clone());
+    words.extend(data.version.map(|version| format!("version {version}")));
+    words.extend(data.id.map(|id| format!("id {id}")));
+    words.push(format!("by {}", data.principal));
+    words.join("  ")
+}
+
+fn outcome(kind: &str) -> &str {
+    kind.strip_prefix("registrar.").unwrap_or(kind)
+}
+
+fn pattern(text: &str) -> Result<NamePattern, &'static str> {
+    NamePattern::parse(text).ok_or("a * may stand only at the end")
+}
+
+fn type_pattern(text: &str) -> Result<NamePattern, &'static str> {
+    pattern(outcome(text))
+}
+
+/// `None` if the file does not exist yet. Any other content than a cursor is refused, so that no other file is overwritten.
+fn read_cursor(file: &Path) -> Result<Option<String>, String> {
+    let text = match fs::read_to_string(file) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+        read => read.map_err(|error| format!("cannot read {}: {error}", file.display()))?,
+    };
+    let cursor = text.trim();
+    if cursor.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-') {
+        Ok(Some(cursor.to_owned()).filter(|cursor| !cursor.is_empty()))
+    } else {
+        Err(format!("{} holds no cursor", file.display()))
+    }
+}
+
+/// A crash leaves the old cursor or the new one.
+fn save_cursor(file: &Path, cursor: &str) -> io::Result<()> {
+    let new = file.with_added_extension("new");
+    let mut written = File::create(&new)?;
+    writeln!(written, "{cursor}")?;
+    written.sync_all()?;
+    fs::rename(new, file)
+}

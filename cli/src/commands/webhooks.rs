@@ -1,0 +1,88 @@
+//! `registrar webhooks`: the routes below `/x/webhooks`.
+
+use super::watch::describe;
+use crate::client::ClientFlags;
+use crate::failure::Failure;
+use crate::help::online;
+use crate::output::{Output, date_time, lines, note, plain, table};
+use clap::{Args, Subcommand};
+use registrar_api::Webhook;
+use registrar_client::{Transport, Whole, calls};
+use serde_json::json;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar webhooks list"]))]
+pub(crate) struct Webhooks {
+    #[command(subcommand)]
+    command: WebhooksCommand,
+    #[command(flatten)]
+    flags: ClientFlags,
+}
+
+#[derive(Debug, Subcommand)]
+enum WebhooksCommand {
+    /// List the webhooks with their state and last failure
+    #[command(after_help = online(&["registrar webhooks list"]))]
+    List,
+    /// List the changes that a webhook has given up
+    #[command(after_help = online(&["registrar webhooks dead-letters chat"]))]
+    DeadLetters {
+        /// Name of the webhook
+        name: String,
+    },
+    /// Send the dead letters again, and end a pause or a stop
+    #[command(after_help = online(&["registrar webhooks resend chat"]))]
+    Resend {
+        /// Name of the webhook
+        name: String,
+    },
+    /// Delete the dead letters and the progress of a webhook
+    #[command(after_help = online(&["registrar webhooks forget chat"]))]
+    Forget {
+        /// Name of the webhook
+        name: String,
+    },
+}
+
+impl Webhooks {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let (client, output) = (self.flags.open().await?, self.flags.server.output);
+        match self.command {
+            WebhooksCommand::List => print_list(&client.call(calls::webhooks().whole()).await?, output),
+            WebhooksCommand::DeadLetters { name } => {
+                let letters = client.list(calls::dead_letters(&name)).await?;
+                let text =
+                    lines(letters.iter().map(|letter| format!("{}: {}", describe(&letter.change), letter.error)));
+                output.show(&json!(letters), &text)
+            }
+            WebhooksCommand::Resend { name } => {
+                client.call(calls::resend_webhook(&name)).await?;
+                note(&format!("webhook {name} will send again"));
+                Ok(())
+            }
+            WebhooksCommand::Forget { name } => {
+                client.call(calls::forget_webhook(&name)).await?;
+                note(&format!("webhook {name} is forgotten"));
+                Ok(())
+            }
+        }
+    }
+}
+
+fn print_list(Whole { typed, json }: &Whole<Vec<Webhook>>, output: Output) -> Result<(), Failure> {
+    let mut rows =
+        vec![["NAME", "DESTINATION", "STATE", "LAG", "DEAD LETTERS", "LAST FAILURE", "REASON"].map(String::from)];
+    for webhook in typed {
+        let cells = [
+            json!(webhook.name),
+            json!(webhook.destination),
+            json!(webhook.state),
+            json!(webhook.lag),
+            json!(webhook.dead_letters),
+            json!(webhook.last_failure.and_then(date_time)),
+            json!(webhook.last_error),
+        ];
+        rows.push(cells.each_ref().map(plain));
+    }
+    output.show(json, &table(&rows))
+}

@@ -1,0 +1,93 @@
+//! The consumer that puts changes on a bus of EventBridge.
+
+use futures_util::future::BoxFuture;
+use registrar_delivery::{Consumer, Lease, Next, Unread, unread};
+use registrar_http::changes::show_change;
+use registrar_lambda::put_events;
+use registrar_store::{FeedEntry, Progress, Store};
+use serde_json::{Value, json};
+use std::time::Duration;
+
+const KIND: &str = "bus";
+/// One name for every bus, so that another one goes on where the last has stopped.
+const NAME: &str = "eventbridge";
+/// The most entries of one call.
+const ENTRIES: usize = 10;
+const LEASE: Duration = Duration::from_secs(20);
+
+pub(crate) struct Bus {
+    name: String,
+    source: String,
+    lease: Lease,
+}
+
+impl Bus {
+    pub(crate) fn new(name: String, source: String) -> Self {
+        Self { name, source, lease: Lease::new(KIND, NAME, false).lasting(LEASE) }
+    }
+
+    /// Reads the cursor. The first time, it is the end of the feed.
+    async fn progress(&self, store: &Store) -> Result<Progress, String> {
+        let read = async || store.progress(KIND, NAME).await.map_err(|error| error.to_string());
+        let mut progress = read().await?;
+        if progress.state.is_empty() {
+            progress.state = store.feed().await.map_err(|error| error.to_string())?.last.to_string();
+            self.lease.release(store, &mut progress).await?;
+            return read().await;
+        }
+        Ok(progress)
+    }
+
+    async fn work(&self, store: &Store) -> Result<Next, String> {
+        let mut progress = self.progress(store).await?;
+        let changes = match unread(store, &progress.state, ENTRIES).await? {
+            Unread::Changes(changes) if !changes.is_empty() => changes,
+            Unread::Changes(_) | Unread::Off => return Ok(Next::Idle),
+            Unread::Gap(cursor) => {
+                tracing::error!(
+                    "changes are missing on the bus: they expired before they were sent, or the feed was off"
+                );
+                progress.state = cursor.to_string();
+                return self.lease.release(store, &mut progress).await.map(|_| Next::Again);
+            }
+        };
+        if !self.lease.take(store, &mut progress).await? {
+            return Ok(Next::After(LEASE));
+        }
+        let sent = self.send(&changes, &mut progress.state).await;
+        self.lease.release(store, &mut progress).await?;
+        sent.map(|()| Next::Again)
+    }
+
+    /// Moves the cursor up to the first entry that has failed. A call may succeed although some of its entries do not.
+    async fn send(&self, changes: &[FeedEntry], cursor: &mut String) -> Result<(), String> {
+        let entry = |entry| {
+            let change = show_change(entry, &self.source);
+            let detail = json!(change).to_string();
+            json!({ "EventBusName": self.name, "Source": "registrar", "DetailType": change.kind, "Detail": detail })
+        };
+        let answer = put_events(&json!({ "Entries": changes.iter().map(entry).collect::<Vec<Value>>() })).await?;
+        for (at, change) in changes.iter().enumerate() {
+            let result = &answer["Entries"][at];
+            if !result["EventId"].is_string() || result["ErrorCode"].is_string() {
+                return Err(format!("change {} is refused: {result}", change.event.id));
+            }
+            *cursor = change.cursor.to_string();
+        }
+        Ok(())
+    }
+}
+
+impl Consumer for Bus {
+    fn name(&self) -> String {
+        format!("event bus {}", self.name)
+    }
+
+    fn begin<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async move { self.progress(store).await.map(drop) })
+    }
+
+    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<Next, String>> {
+        Box::pin(self.work(store))
+    }
+}

@@ -1,0 +1,68 @@
+//! The function on the table's stream: it numbers changes and delivers them. A schedule invokes it for what had to wait.
+//!
+//! A record of the stream only says that there is work. The changes and each consumer's cursor are in the table, so a record that is
+//! repeated, or ends in the dead-letter queue, loses nothing.
+
+mod bus;
+mod webhooks;
+
+use bus::Bus;
+use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
+use registrar_delivery::{Consumer, Numbering, run_until_idle};
+use registrar_lambda::Worker;
+use registrar_settings::declared;
+use serde_json::{Value, json};
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+use tokio::time::Instant;
+use webhooks::Webhooks;
+
+/// The time that the last step may take.
+const RESERVE: Duration = Duration::from_secs(50);
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> Result<(), lambda_runtime::Error> {
+    let worker = &Worker::start().await?;
+    let (consumers, webhooks) = (&consumers(worker), &Webhooks::default());
+    let invoke = move |event: LambdaEvent<Value>| async move {
+        let left = event.context.deadline().duration_since(SystemTime::now()).unwrap_or_default();
+        let errors =
+            deliver(worker, consumers, webhooks, Instant::now() + left.saturating_sub(RESERVE).max(left / 2)).await;
+        worker.finish().await;
+        answer(&event.payload, &errors)
+    };
+    lambda_runtime::run(service_fn(invoke)).await
+}
+
+/// The consumers that are the same for the life of an instance.
+fn consumers(worker: &Worker) -> Vec<Arc<dyn Consumer>> {
+    let source = worker.values.get(&declared::REGISTRAR_CHANGES_SOURCE);
+    let mut consumers: Vec<Arc<dyn Consumer>> = Vec::new();
+    if let Some(bus) = worker.values.get(&declared::REGISTRAR_EVENT_BUS) {
+        consumers.push(Arc::new(Bus::new(bus, source)));
+    }
+    consumers
+}
+
+/// Returns what has failed. A receiver that refuses a change is not among it: its sender keeps its own pauses.
+async fn deliver(worker: &Worker, others: &[Arc<dyn Consumer>], webhooks: &Webhooks, end: Instant) -> Vec<String> {
+    let (mut consumers, unread) = webhooks.current(worker).await;
+    consumers.extend_from_slice(others);
+    let numbering = Numbering { days: worker.values.get(&declared::REGISTRAR_CHANGES_DAYS) };
+    let errors = run_until_idle(&worker.store, numbering, &consumers, end).await;
+    let errors: Vec<_> = errors.iter().map(|(name, why)| format!("{name}: {why}")).chain(unread).collect();
+    for error in &errors {
+        tracing::error!(error, "changes are not delivered");
+    }
+    errors
+}
+
+/// Lambda repeats a batch from the record that is named as failed. Any record starts all the work, so that is the last one.
+fn answer(event: &Value, errors: &[String]) -> Result<Value, Diagnostic> {
+    let last = event["Records"].as_array().and_then(|records| records.last()?["dynamodb"].get("SequenceNumber"));
+    match last {
+        _ if errors.is_empty() => Ok(json!({ "batchItemFailures": [] })),
+        Some(number) => Ok(json!({ "batchItemFailures": [{ "itemIdentifier": number }] })),
+        None => Err(Diagnostic { error_type: "NotDelivered".to_owned(), error_message: errors.join("; ") }),
+    }
+}

@@ -1,0 +1,43 @@
+//! The webhooks in a secret of Secrets Manager.
+
+use registrar_delivery::{Consumer, Receiver, Webhook};
+use registrar_lambda::Worker;
+use registrar_settings::declared;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+use tokio::sync::Mutex;
+
+/// The time after which a changed secret counts.
+const MAX_AGE: Duration = Duration::from_mins(5);
+
+type Senders = Vec<Arc<dyn Consumer>>;
+
+/// The senders, and when their secret was read.
+#[derive(Default)]
+pub(crate) struct Webhooks(Mutex<(Senders, Option<SystemTime>)>);
+
+impl Webhooks {
+    /// Returns the senders, and why the secret cannot be read. After a failure they are those of its last valid value.
+    pub(crate) async fn current(&self, worker: &Worker) -> (Senders, Option<String>) {
+        let setting = &declared::REGISTRAR_WEBHOOKS_ARN;
+        let (senders, read_at) = &mut *self.0.lock().await;
+        let is_fresh = read_at.is_some_and(|time| time.elapsed().is_ok_and(|age| age < MAX_AGE));
+        if let Some(arn) = worker.values.get(setting).filter(|_| !is_fresh) {
+            match read(worker, &arn).await {
+                Ok(new) => (*senders, *read_at) = (new, Some(SystemTime::now())),
+                Err(why) => return (senders.clone(), Some(format!("{}: {why}", setting.name()))),
+            }
+        }
+        (senders.clone(), None)
+    }
+}
+
+async fn read(worker: &Worker, arn: &str) -> Result<Senders, String> {
+    let json = String::from_utf8(worker.secret(arn).await?).map_err(|error| error.to_string())?;
+    let source = worker.values.get(&declared::REGISTRAR_CHANGES_SOURCE);
+    let mut senders = Senders::new();
+    for receiver in Receiver::parse_all(&json)? {
+        senders.push(Arc::new(Webhook::new(receiver, &source, false)?));
+    }
+    Ok(senders)
+}

@@ -1,0 +1,30 @@
+//! The interface of work that follows the feed.
+
+use futures_util::future::BoxFuture;
+use registrar_store::Store;
+use std::time::Duration;
+
+/// When a consumer wants its next step. A ring of the store's bell brings it forward.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Next {
+    /// At once.
+    Again,
+    /// When there is a change.
+    Idle,
+    /// After this time.
+    After(Duration),
+}
+
+/// Work that follows the feed. Consumers run side by side, so a slow one delays no other.
+pub trait Consumer: Send + Sync {
+    /// Its name in the log.
+    fn name(&self) -> String;
+
+    /// Notes where a new consumer starts. It runs before the process numbers any change.
+    fn begin<'a>(&'a self, _store: &'a Store) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async { Ok(()) })
+    }
+
+    /// Does one bounded piece of work, in less than 40 seconds. After an error the step is repeated.
+    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<Next, String>>;
+}

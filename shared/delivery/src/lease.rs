@@ -1,0 +1,71 @@
+//! Which process works for a consumer. Clocks decide only that: two workers at once repeat changes, and skip none, because each saves
+//! its cursor under the revision that it has read.
+
+use registrar_store::{Progress, Store};
+use std::sync::{Mutex, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
+
+/// One worker's claim on the item of one consumer.
+#[derive(Debug)]
+pub struct Lease {
+    kind: &'static str,
+    name: String,
+    is_alone: bool,
+    time: Duration,
+    owner: OnceLock<u64>,
+    /// The revision of another worker's lease, and since when this one has seen it.
+    watched: Mutex<Option<(u64, Instant)>>,
+}
+
+impl Lease {
+    /// Returns a lease of 45 seconds. With `is_alone` no other process has the data, so a stored lease is that of a dead one.
+    pub fn new(kind: &'static str, name: &str, is_alone: bool) -> Self {
+        let (time, name) = (Duration::from_secs(45), name.to_owned());
+        Self { kind, name, is_alone, time, owner: OnceLock::new(), watched: Mutex::default() }
+    }
+
+    /// The same lease with another time.
+    #[must_use]
+    pub fn lasting(self, time: Duration) -> Self {
+        Self { time, ..self }
+    }
+
+    /// Whether no other worker has the lease.
+    pub fn is_free(&self, store: &Store, progress: &Progress) -> bool {
+        if self.is_alone || [0, self.owner(store)].contains(&progress.owner) {
+            return true;
+        }
+        // The clock of the owner may be far ahead, so a lease that stays unchanged for its whole time has ended, too.
+        let mut watched = self.watched.lock().unwrap_or_else(PoisonError::into_inner);
+        let since = watched.filter(|(revision, _)| *revision == progress.revision);
+        let (_, since) = *watched.insert(since.unwrap_or_else(|| (progress.revision, Instant::now())));
+        progress.until <= store.runtime().now_millis() || since.elapsed() >= self.time
+    }
+
+    /// Takes the lease. Returns `false` if another worker has it, or has written since `progress` was read.
+    pub async fn take(&self, store: &Store, progress: &mut Progress) -> Result<bool, String> {
+        Ok(self.is_alone || (self.is_free(store, progress) && self.keep(store, progress).await?))
+    }
+
+    /// Saves the state and extends the lease. Returns `false` if it is lost.
+    pub async fn keep(&self, store: &Store, progress: &mut Progress) -> Result<bool, String> {
+        let millis = u64::try_from(self.time.as_millis()).unwrap_or(u64::MAX);
+        (progress.owner, progress.until) = (self.owner(store), store.runtime().now_millis().saturating_add(millis));
+        self.save(store, progress).await
+    }
+
+    /// Saves the state and frees the lease. Returns `false` if it was lost. The worker looks for work once more afterwards, since
+    /// others have left theirs to it.
+    pub async fn release(&self, store: &Store, progress: &mut Progress) -> Result<bool, String> {
+        (progress.owner, progress.until) = (0, 0);
+        self.save(store, progress).await
+    }
+
+    async fn save(&self, store: &Store, progress: &mut Progress) -> Result<bool, String> {
+        store.save_progress(self.kind, &self.name, progress).await.map_err(|error| error.to_string())
+    }
+
+    fn owner(&self, store: &Store) -> u64 {
+        *self.owner.get_or_init(|| store.runtime().entropy.next() | 1)
+    }
+}

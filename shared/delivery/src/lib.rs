@@ -1,0 +1,19 @@
+//! The work that follows a change, beside all requests (`docs/guides/changes.md`).
+//!
+//! A [`Consumer`] reads the feed from a cursor that it keeps in the table, so it misses nothing whenever its process ends. `serve` runs
+//! each with [`keep_running`], and the function on the table's stream runs all with [`run_until_idle`]. A [`Lease`] keeps several
+//! processes from doing the same work.
+
+mod consumer;
+mod lease;
+mod numbering;
+mod reading;
+mod run;
+mod webhook;
+
+pub use consumer::{Consumer, Next};
+pub use lease::Lease;
+pub use numbering::Numbering;
+pub use reading::{Unread, unread};
+pub use run::{keep_running, run_until_idle};
+pub use webhook::{Receiver, Webhook};

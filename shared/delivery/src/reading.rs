@@ -1,0 +1,30 @@
+//! Reading the feed for a consumer that goes on after a gap, since nobody is there to handle an error.
+
+use registrar_store::{FeedCursor, FeedEntry, FeedError, Store};
+
+/// What lies after the cursor of a consumer.
+#[derive(Debug)]
+pub enum Unread {
+    /// The next changes; none at the end of the feed.
+    Changes(Vec<FeedEntry>),
+    /// Changes are missing, and the feed goes on at this cursor.
+    Gap(FeedCursor),
+    /// The feed is off.
+    Off,
+}
+
+/// Reads up to `limit` changes after a stored cursor.
+pub async fn unread(store: &Store, cursor: &str, limit: usize) -> Result<Unread, String> {
+    let cursor = FeedCursor::parse(cursor).ok_or_else(|| format!("the stored cursor '{cursor}' cannot be read"))?;
+    // A consumer that began before the feed was ever on starts at the oldest change.
+    let after = Some(cursor).filter(|&cursor| cursor != FeedCursor::default());
+    let read = match store.changes(after, limit).await {
+        Err(FeedError::Gone) => store.cursor_after_gap(cursor).await.map(Unread::Gap),
+        page => page.map(|page| Unread::Changes(page.changes)),
+    };
+    match read {
+        Ok(unread) => Ok(unread),
+        Err(FeedError::Store(error)) => Err(error.to_string()),
+        Err(_) => Ok(Unread::Off),
+    }
+}

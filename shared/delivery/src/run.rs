@@ -1,0 +1,119 @@
+//! The two loops around consumers: for the life of a server, and for one invocation of a function.
+
+use crate::{Consumer, Next, Numbering};
+use futures_util::StreamExt;
+use futures_util::future::join_all;
+use futures_util::stream::FuturesUnordered;
+use registrar_store::{Deadline, Store, TimeLimit};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{Instant, sleep, timeout};
+
+/// How long one step may wait for the table.
+const STEP_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(10));
+const AFTER_ERROR: Duration = Duration::from_secs(5);
+/// A function waits this long for the next step of a consumer. It leaves a longer pause to its schedule.
+const PATIENCE: Duration = Duration::from_secs(10);
+/// How often a function looks for new changes while a consumer is at work.
+const MEANWHILE: Duration = Duration::from_millis(500);
+
+fn for_step(store: &Store) -> Store {
+    store.for_request(&Deadline::new(STEP_TIME))
+}
+
+/// Runs a consumer for ever. While the feed is on, it looks every `poll` for the work of other processes, if there can be any.
+pub async fn keep_running(store: Store, consumer: Arc<dyn Consumer>, poll: Option<Duration>) {
+    loop {
+        let ringing = store.bell().listen();
+        let wanted = match consumer.step(&for_step(&store)).await {
+            Ok(Next::Again) => {
+                tokio::task::yield_now().await;
+                continue;
+            }
+            Ok(Next::Idle) => None,
+            Ok(Next::After(time)) => Some(time),
+            Err(error) => {
+                tracing::warn!(consumer = consumer.name(), error, "a step has failed, and is repeated");
+                sleep(AFTER_ERROR).await;
+                continue;
+            }
+        };
+        match wanted.into_iter().chain(poll.filter(|_| store.expects_feed())).min() {
+            Some(time) => store.wait_for(ringing, time).await,
+            None => ringing.await,
+        }
+    }
+}
+
+/// Numbers the pending changes and runs all consumers, until they rest or `end` has come. No step begins after `end`. Returns the
+/// errors that remain, by the name of their consumer.
+pub async fn run_until_idle(
+    store: &Store,
+    numbering: Numbering,
+    consumers: &[Arc<dyn Consumer>],
+    end: Instant,
+) -> BTreeMap<String, String> {
+    let begin = async |consumer: &Arc<dyn Consumer>| (consumer.name(), consumer.begin(&for_step(store)).await);
+    let begun = join_all(consumers.iter().map(begin)).await;
+    let mut errors: BTreeMap<_, _> = begun.into_iter().filter_map(|(name, begun)| Some((name, begun.err()?))).collect();
+    if !errors.is_empty() {
+        // A new consumer would begin behind the changes that got their numbers here.
+        return errors;
+    }
+    let mut note = |consumer: &dyn Consumer, outcome: Result<(), String>| match outcome {
+        Ok(()) => errors.remove(&consumer.name()),
+        Err(error) => errors.insert(consumer.name(), error),
+    };
+    let run = async |at: usize| (at, run_to_rest(store, &*consumers[at], end).await);
+    let mut running = FuturesUnordered::new();
+    // For each consumer: whether it is at work, and the end of the feed when it was started.
+    let mut states = vec![(false, None); consumers.len()];
+    let mut latest = 0;
+    loop {
+        // The stream starts no other invocation for its shard meanwhile, so this one serves the others while a receiver is slow.
+        let numbered = number(store, numbering, end).await;
+        note(&numbering, numbered.map(|position| latest = position));
+        for (at, (is_running, started)) in states.iter_mut().enumerate() {
+            if !*is_running && *started != Some(latest) {
+                (*is_running, *started) = (true, Some(latest));
+                running.push(run(at));
+            }
+        }
+        if running.is_empty() {
+            break;
+        }
+        let finish = async {
+            while let Some((at, outcome)) = running.next().await {
+                states[at].0 = false;
+                note(&*consumers[at], outcome);
+            }
+        };
+        if timeout(MEANWHILE, finish).await.is_ok() && Instant::now() >= end {
+            break;
+        }
+    }
+    errors
+}
+
+/// Returns the end of the feed.
+async fn number(store: &Store, numbering: Numbering, end: Instant) -> Result<u64, String> {
+    let head = async || for_step(store).feed().await.map_err(|error| error.to_string());
+    // This read also tells the process of the switch.
+    if !store.expects_feed() {
+        head().await?;
+    }
+    run_to_rest(store, &numbering, end).await?;
+    Ok(head().await?.last.position)
+}
+
+async fn run_to_rest(store: &Store, consumer: &dyn Consumer, end: Instant) -> Result<(), String> {
+    while Instant::now() < end {
+        match consumer.step(&for_step(store)).await? {
+            Next::Again => {}
+            Next::After(time) if time <= PATIENCE => sleep(time).await,
+            Next::Idle | Next::After(_) => break,
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,256 @@
+//! Sending the feed to one receiver, change by change, by the rules of Standard Webhooks.
+
+mod receiver;
+
+pub use receiver::Receiver;
+
+use crate::{Consumer, Lease, Next, Unread, unread};
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use http::header::CONTENT_TYPE;
+use http::{Request, StatusCode};
+use registrar_http::changes::{WebhookNotes, show_change};
+use registrar_net::{Cause, ClientOptions, HttpsClient, NoResponse, Trust};
+use registrar_registry::WEBHOOK;
+use registrar_store::{DeadLetter, FeedEntry, Progress, Store, StoreError};
+use std::time::{Duration, Instant};
+
+const PAGE: usize = 100;
+/// A step begins no request after this time. It then saves its cursor, so a crash repeats no more than this much.
+const STEP: Duration = Duration::from_secs(1);
+/// When to look again if another process works for the webhook, or the feed is off.
+const LATER: Next = Next::After(Duration::from_secs(30));
+const GAP: &str = "changes are missing: they expired before they were sent, or the feed was off";
+
+/// The sender for one receiver.
+#[derive(Debug)]
+pub struct Webhook {
+    receiver: Receiver,
+    source: String,
+    client: HttpsClient,
+    lease: Lease,
+}
+
+/// Why a receiver has not taken a change.
+struct Refused {
+    reason: String,
+    /// It has answered 410, and so wants nothing more.
+    is_gone: bool,
+}
+
+impl Webhook {
+    /// Returns the sender. `source` names the registry in each change, and `is_alone` is as in [`Lease::new`].
+    pub fn new(receiver: Receiver, source: &str, is_alone: bool) -> Result<Self, String> {
+        let client = HttpsClient::new(ClientOptions {
+            max_bytes: 64 << 10,
+            ..ClientOptions::new(Trust::System, receiver.timeout)
+        });
+        let checked = client.check_proxy(&receiver.url).and_then(|()| client.check_trust(&receiver.url));
+        checked.map_err(|why| format!("webhook '{}': {why}", receiver.name))?;
+        let lease = Lease::new(WEBHOOK, &receiver.name, is_alone).lasting(receiver.timeout + 5 * STEP);
+        Ok(Self { receiver, source: source.to_owned(), client, lease })
+    }
+
+    /// Reads the notes. A new webhook begins at the end of the feed, and a new destination without the failures of the old one.
+    async fn notes(&self, store: &Store) -> Result<(Progress, WebhookNotes), String> {
+        let destination = self.receiver.destination();
+        let mut budget = store.retry_budget();
+        loop {
+            let mut progress = store.progress(WEBHOOK, &self.receiver.name).await.map_err(text)?;
+            let mut notes = WebhookNotes::of(&progress)?;
+            if notes.destination == destination {
+                return Ok((progress, notes));
+            }
+            if notes.cursor.is_empty() {
+                notes.cursor = store.feed().await.map_err(text)?.last.to_string();
+            }
+            notes.destination.clone_from(&destination);
+            forgive(&mut notes);
+            if self.save(store, &mut progress, &notes).await? {
+                return Ok((progress, notes));
+            }
+            budget.conflict("note a webhook").await.map_err(text)?;
+        }
+    }
+
+    async fn save(&self, store: &Store, progress: &mut Progress, notes: &WebhookNotes) -> Result<bool, String> {
+        progress.state = serde_json::to_string(notes).map_err(|error| error.to_string())?;
+        self.lease.release(store, progress).await
+    }
+
+    async fn work(&self, store: &Store) -> Result<Next, String> {
+        let (mut progress, mut notes) = self.notes(store).await?;
+        if progress.asked != notes.answered {
+            (notes.answered, notes.resent) = (progress.asked, Some(0));
+            forgive(&mut notes);
+        }
+        if let Some(next) = self.rest(&notes, store.runtime().now_millis()) {
+            return Ok(next);
+        }
+        let unread = match notes.resent {
+            Some(_) => None,
+            None => Some(unread(store, &notes.cursor, PAGE).await?),
+        };
+        let sends = match &unread {
+            Some(Unread::Off) => return Ok(LATER),
+            Some(Unread::Changes(changes)) if changes.is_empty() => return Ok(Next::Idle),
+            Some(Unread::Changes(changes)) => changes.iter().any(|entry| self.receiver.wants(&entry.event.effect)),
+            Some(Unread::Gap(_)) => false,
+            None => true,
+        };
+        if !self.lease.is_free(store, &progress) {
+            return Ok(LATER);
+        }
+        if sends && !self.lease.take(store, &mut progress).await? {
+            return Ok(Next::Again);
+        }
+        match unread {
+            Some(Unread::Changes(changes)) => self.send_changes(store, &changes, &mut notes).await.map_err(text)?,
+            Some(Unread::Gap(cursor)) => {
+                tracing::error!(webhook = self.receiver.name, "{GAP}");
+                note_failure(&mut notes, store, GAP);
+                (notes.cursor, notes.attempts, notes.next_attempt) = (cursor.to_string(), 0, None);
+            }
+            _ => self.send_dead_letters(store, &mut notes).await.map_err(text)?,
+        }
+        // If another process has saved meanwhile, the next step goes on from its cursor.
+        self.save(store, &mut progress, &notes).await?;
+        Ok(Next::Again)
+    }
+
+    /// How long the receiver gets nothing; `None` if an attempt is due.
+    fn rest(&self, notes: &WebhookNotes, now: u64) -> Option<Next> {
+        if notes.is_stopped {
+            return Some(Next::Idle);
+        }
+        let left = Duration::from_millis(notes.next_attempt?.checked_sub(now).filter(|&left| left > 0)?);
+        // A longer time comes of a clock that was ahead, or of other settings.
+        let pause = self.receiver.pauses.get(notes.attempts.checked_sub(1)?)?;
+        (left <= *pause).then_some(Next::After(left))
+    }
+
+    async fn send_changes(
+        &self,
+        store: &Store,
+        changes: &[FeedEntry],
+        notes: &mut WebhookNotes,
+    ) -> Result<(), StoreError> {
+        let began = Instant::now();
+        for entry in changes {
+            if self.receiver.wants(&entry.event.effect)
+                && let Err(refused) = self.attempt(store, entry, notes).await
+            {
+                if refused.is_gone {
+                    return Ok(());
+                }
+                let now = store.runtime().now_millis();
+                if let Some(pause) = self.pause(entry, notes, now) {
+                    notes.attempts += 1;
+                    notes.next_attempt = Some(now.saturating_add(u64::try_from(pause.as_millis()).unwrap_or(u64::MAX)));
+                    return Ok(());
+                }
+                let letter = DeadLetter { entry: entry.clone(), error: refused.reason, failed: now };
+                store.put_dead_letter(&self.receiver.name, &letter).await?;
+                tracing::error!(webhook = self.receiver.name, event_id = %entry.event.id, "a change is a dead letter");
+                notes.has_given_up = true;
+            }
+            (notes.cursor, notes.attempts, notes.next_attempt) = (entry.cursor.to_string(), 0, None);
+            if began.elapsed() >= STEP {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// The pause after a failure; `None` if the change is given up. Changes that have waited out all pauses behind a dead letter get one
+    /// attempt each, or those of a dead receiver would expire in the feed.
+    fn pause(&self, entry: &FeedEntry, notes: &WebhookNotes, now: u64) -> Option<Duration> {
+        let age = Duration::from_millis(now.saturating_sub(entry.event.id.micros / 1_000));
+        let has_waited = notes.has_given_up && age >= self.receiver.pauses.iter().sum::<Duration>();
+        self.receiver.pauses.get(notes.attempts).copied().filter(|_| !has_waited)
+    }
+
+    /// Gives each dead letter one attempt.
+    async fn send_dead_letters(&self, store: &Store, notes: &mut WebhookNotes) -> Result<(), StoreError> {
+        let (name, began) = (&self.receiver.name, Instant::now());
+        let letters = store.dead_letters(name, notes.resent.take().unwrap_or(0), PAGE).await?;
+        for letter in letters {
+            notes.resent = Some(letter.entry.cursor.position);
+            match self.attempt(store, &letter.entry, notes).await {
+                Ok(()) => store.remove_dead_letters(name, &[letter]).await?,
+                Err(Refused { reason, .. }) => {
+                    let letter = DeadLetter { error: reason, failed: store.runtime().now_millis(), ..letter };
+                    store.put_dead_letter(name, &letter).await?;
+                }
+            }
+            if notes.is_stopped || began.elapsed() >= STEP {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Sends a change once, and notes the result.
+    async fn attempt(&self, store: &Store, entry: &FeedEntry, notes: &mut WebhookNotes) -> Result<(), Refused> {
+        let sent = store.untimed(self.send(entry, store.runtime().now_millis() / 1_000)).await;
+        match &sent {
+            Ok(()) => (notes.last_success, notes.has_given_up) = (Some(store.runtime().now_millis()), false),
+            Err(Refused { reason, is_gone }) => {
+                tracing::warn!(webhook = self.receiver.name, event_id = %entry.event.id, reason, "a change was not delivered");
+                note_failure(notes, store, reason);
+                notes.is_stopped = *is_gone;
+            }
+        }
+        sent
+    }
+
+    async fn send(&self, entry: &FeedEntry, seconds: u64) -> Result<(), Refused> {
+        let failed = |reason: String| Refused { reason, is_gone: false };
+        let change = show_change(entry, &self.source);
+        let body = serde_json::to_string(&change).map_err(|error| failed(error.to_string()))?;
+        let request = Request::post(&self.receiver.url)
+            .header(CONTENT_TYPE, "application/cloudevents+json")
+            .header("webhook-id", &change.id)
+            .header("webhook-timestamp", seconds)
+            .header("webhook-signature", self.receiver.signatures(&change.id, seconds, &body));
+        let request = request.body(Bytes::from(body)).map_err(|error| failed(error.to_string()))?;
+        let status = match self.client.send(request).await {
+            Ok(response) => response.status(),
+            Err(NoResponse { cause: Cause::TooLong(status), .. }) => status,
+            Err(failure) => return Err(failed(failure.reason)),
+        };
+        if status.is_success() {
+            return Ok(());
+        }
+        let hint = if status.is_redirection() { "; redirects are not followed" } else { "" };
+        Err(Refused { reason: format!("the receiver answers {status}{hint}"), is_gone: status == StatusCode::GONE })
+    }
+}
+
+impl Consumer for Webhook {
+    fn name(&self) -> String {
+        format!("webhook {}", self.receiver.name)
+    }
+
+    fn begin<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async move { self.notes(store).await.map(drop) })
+    }
+
+    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<Next, String>> {
+        Box::pin(self.work(store))
+    }
+}
+
+/// Makes the next attempt due, as the first of its change.
+fn forgive(notes: &mut WebhookNotes) {
+    (notes.attempts, notes.next_attempt, notes.is_stopped, notes.has_given_up) = (0, None, false, false);
+}
+
+fn note_failure(notes: &mut WebhookNotes, store: &Store, reason: &str) {
+    (notes.last_failure, notes.last_error) = (Some(store.runtime().now_millis()), Some(reason.to_owned()));
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "it is for `map_err`")]
+fn text(error: StoreError) -> String {
+    error.to_string()
+}

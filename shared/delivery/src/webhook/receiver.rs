@@ -1,0 +1,134 @@
+//! A receiver as the settings describe it. No error repeats a URL or a secret.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use http::Uri;
+use registrar_model::NamePattern;
+use registrar_store::Effect;
+use ring::hmac;
+use serde::Deserialize;
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+/// Nearly eight hours in all.
+const PAUSES: [f64; 8] = [5.0, 30.0, 120.0, 600.0, 1_800.0, 3_600.0, 7_200.0, 14_400.0];
+const LONGEST_PAUSE: f64 = 7.0 * 86_400.0;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+struct Described {
+    name: String,
+    url: String,
+    secrets: Vec<String>,
+    subjects: Option<Vec<String>>,
+    types: Option<Vec<String>>,
+    retry_seconds: Option<Vec<f64>>,
+    timeout_seconds: Option<u64>,
+}
+
+/// The destination of a webhook, with its secrets and its filter.
+#[derive(Clone)]
+pub struct Receiver {
+    pub(super) name: String,
+    pub(super) url: Uri,
+    keys: Vec<hmac::Key>,
+    subjects: Vec<NamePattern>,
+    outcomes: Vec<NamePattern>,
+    /// The pause after each failed attempt. After one more failure the change is given up.
+    pub(super) pauses: Vec<Duration>,
+    pub(super) timeout: Duration,
+}
+
+impl std::fmt::Debug for Receiver {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "Receiver({})", self.name)
+    }
+}
+
+impl Receiver {
+    /// Reads the JSON list of the settings.
+    pub fn parse_all(json: &str) -> Result<Vec<Self>, String> {
+        let described: Vec<Described> = serde_json::from_str(json).map_err(|error| without_values(&error))?;
+        let mut names = BTreeSet::new();
+        let read = |(at, described): (usize, Described)| {
+            let name = described.name.clone();
+            let is_plain = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_');
+            if !(1..=64).contains(&name.len()) || !name.chars().all(is_plain) {
+                return Err(format!("the name of webhook {} is not 1 to 64 letters, digits, '-' and '_'", at + 1));
+            }
+            if !names.insert(name.clone()) {
+                return Err(format!("two webhooks have the name '{name}'"));
+            }
+            Self::new(described).map_err(|why| format!("webhook '{name}': {why}"))
+        };
+        described.into_iter().enumerate().map(read).collect()
+    }
+
+    fn new(described: Described) -> Result<Self, String> {
+        let Described { name, url, secrets, subjects, types, retry_seconds, timeout_seconds } = described;
+        let is_valid = |url: &Uri| {
+            let has_host = url.authority().is_some_and(|host| !host.host().is_empty() && !host.as_str().contains('@'));
+            has_host && matches!(url.scheme_str(), Some("http" | "https"))
+        };
+        let url =
+            url.parse().ok().filter(is_valid).ok_or("url is not an http or https URL without user and password")?;
+        let keys = secrets.iter().map(|secret| key(secret)).collect::<Option<Vec<_>>>().filter(|keys| !keys.is_empty());
+        let pause = |&seconds: &f64| (0.0..=LONGEST_PAUSE).contains(&seconds).then(|| Duration::from_secs_f64(seconds));
+        let pauses = retry_seconds.as_deref().unwrap_or(&PAUSES).iter().map(pause).collect::<Option<_>>();
+        let timeout = Some(timeout_seconds.unwrap_or(15)).filter(|seconds| (1..=30).contains(seconds));
+        Ok(Self {
+            name,
+            url,
+            keys: keys.ok_or("secrets is not a list of whsec_ and the base64 of 24 to 64 bytes")?,
+            subjects: patterns("subjects", subjects, ":.:")?,
+            outcomes: patterns("types", types, "registrar.")?,
+            pauses: pauses.ok_or("retrySeconds has a pause below 0 or above 7 days")?,
+            timeout: Duration::from_secs(timeout.ok_or("timeoutSeconds is not from 1 to 30")?),
+        })
+    }
+
+    /// Scheme, host and port.
+    pub(super) fn destination(&self) -> String {
+        let host = self.url.authority().map_or("", http::uri::Authority::as_str);
+        format!("{}://{host}", self.url.scheme_str().unwrap_or_default())
+    }
+
+    pub(super) fn wants(&self, effect: &Effect) -> bool {
+        let has = |patterns: &[NamePattern], name: &str| patterns.iter().any(|pattern| pattern.matches(name));
+        has(&self.outcomes, &effect.outcome) && has(&self.subjects, &effect.subject.to_string())
+    }
+
+    /// The header `webhook-signature` of Standard Webhooks, with one signature for each secret.
+    pub(super) fn signatures(&self, id: &str, seconds: u64, body: &str) -> String {
+        let signed = format!("{id}.{seconds}.{body}");
+        let sign = |key| format!("v1,{}", STANDARD.encode(hmac::sign(key, signed.as_bytes())));
+        self.keys.iter().map(sign).collect::<Vec<_>>().join(" ")
+    }
+}
+
+fn key(secret: &str) -> Option<hmac::Key> {
+    let bytes = STANDARD.decode(secret.strip_prefix("whsec_")?).ok()?;
+    (24..=64).contains(&bytes.len()).then(|| hmac::Key::new(hmac::HMAC_SHA256, &bytes))
+}
+
+/// An absent list takes everything. `implied` may stand before a pattern, and means nothing there.
+fn patterns(member: &str, texts: Option<Vec<String>>, implied: &str) -> Result<Vec<NamePattern>, String> {
+    let Some(texts) = texts else { return Ok(vec![NamePattern::ALL]) };
+    if texts.is_empty() {
+        return Err(format!("{member} is empty, so nothing would be sent; leave it out to send everything"));
+    }
+    let read = |text: &String| {
+        NamePattern::parse(text.strip_prefix(implied).unwrap_or(text))
+            .ok_or_else(|| format!("'{text}' in {member} has a * that is not at its end"))
+    };
+    texts.iter().map(read).collect()
+}
+
+/// The parser quotes a text that stands in the wrong place, and that may be a secret.
+fn without_values(error: &serde_json::Error) -> String {
+    let message = error.to_string();
+    match message.split_once('"').zip(message.rsplit_once('"')) {
+        Some(((before, _), (_, after))) => format!("{}{after}", before.trim_end()),
+        None => message,
+    }
+}

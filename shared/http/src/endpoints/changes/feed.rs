@@ -1,0 +1,122 @@
+//! Reading and switching the feed.
+
+use crate::changes::show_change;
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{LIMIT, Parameter, integer, text};
+use crate::protocol::shape::Shape::Named;
+use crate::service::call::{Answer, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use crate::{Access, Limits};
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{CursorGone, Denied, FeedOff};
+use registrar_registry::RegistryError;
+use registrar_settings::declared;
+use registrar_store::{FeedCursor, FeedError, FeedPage};
+use std::time::Duration;
+
+/// Below the time limits of the usual clients and proxies.
+const LONGEST_WAIT: u64 = 20;
+/// How often a held request looks for the changes of other processes.
+const POLL: Duration = Duration::from_secs(1);
+/// The transactions with which a request numbers pending changes. The background does the rest.
+const ROUNDS: usize = 25;
+
+static AFTER: Parameter =
+    text("after", "The `cursor` of an earlier answer, or `now`. If absent, the feed begins at its oldest change.");
+static WAIT: Parameter = integer(
+    "wait",
+    0,
+    "How many seconds the server may hold the request until there is a change; more than 20 count as 20. A function answers at once.",
+);
+
+pub(crate) static LIST: Route = Route::get(
+    "/x/changes",
+    &list,
+    About {
+        id: "listChanges",
+        rule: Rule::EachFound(Action::ReadSubject),
+        group: "Changes",
+        summary: "Read the feed of changes",
+        activity: "reading the feed",
+        success: Success::json("The next changes that the caller may read.", Named(api::Changes::NAME)),
+    },
+)
+.details(
+    "Each change comes at least once, and in order within its subject. A page looks at 100 changes, or up to 1,000.",
+)
+.query(&[&AFTER, &LIMIT, &WAIT])
+.errors(&[FeedOff, CursorGone])
+.unkept();
+
+async fn list(call: Call) -> Answer {
+    let (options, store) = (call.options(), call.registry().store());
+    if options.replica {
+        return Err(Failure::NoFeedOfReplica);
+    }
+    let limit = call.page(Limits { default: 100, max: 1_000 })?.limit;
+    let wait = u64::try_from(call.query.integer(&WAIT, 0)?)
+        .map_err(|_| Failure::BadRequest("Query parameter 'wait' is negative".to_owned()))?;
+    let text = call.query.first(&AFTER).filter(|text| !text.is_empty());
+    let invalid = || Failure::BadRequest("Query parameter 'after' is neither a cursor of the feed nor now".to_owned());
+    let mut after =
+        text.filter(|&text| text != "now").map(|text| FeedCursor::parse(text).ok_or_else(invalid)).transpose()?;
+    if options.access == Access::All && !options.feed.is_read_only {
+        store.number_changes(options.values.get(&declared::REGISTRAR_CHANGES_DAYS), ROUNDS).await?;
+    }
+    if text == Some("now") {
+        let head = Some(store.feed().await?).filter(|head| head.is_on);
+        after = Some(head.ok_or_else(|| RegistryError::from(FeedError::Off))?.last);
+    }
+    let limit_of_request = (options.request_seconds.saturating_add(options.work_seconds)) / 2;
+    let wait = if options.feed.holds_requests { wait.min(LONGEST_WAIT).min(limit_of_request) } else { 0 };
+    let FeedPage { changes, cursor, latest } = next_page(&call, after, limit, wait).await?;
+    let source = options.values.get(&declared::REGISTRAR_CHANGES_SOURCE);
+    let changes = changes.iter().map(|entry| show_change(entry, &source)).collect();
+    json(&api::Changes { changes, cursor: cursor.to_string(), position: cursor.position, latest })
+}
+
+/// Returns the first page that has a change or does not reach the end of the feed, or the last one after `seconds`.
+async fn next_page(
+    call: &Call,
+    mut after: Option<FeedCursor>,
+    limit: usize,
+    seconds: u64,
+) -> Result<FeedPage, Failure> {
+    let (store, began) = (call.registry().store(), call.now());
+    loop {
+        let ringing = store.bell().listen();
+        let page = call.registry().changes(after, limit).await?;
+        // A clock that is set back ends the wait, too.
+        let left = Duration::from_millis((seconds * 1_000).saturating_sub(call.now().abs_diff(began)));
+        if !page.changes.is_empty() || page.cursor.position < page.latest || left.is_zero() || store.bell().is_closing()
+        {
+            return Ok(page);
+        }
+        after = Some(page.cursor);
+        store.wait_for(ringing, left.min(POLL)).await;
+    }
+}
+
+pub(crate) static SWITCH: Route = Route::put(
+    "/x/changes",
+    &switch,
+    About {
+        id: "switchChanges",
+        rule: Rule::Registry(Action::UpdateConfig),
+        group: "Changes",
+        summary: "Turn the feed of changes on or off",
+        activity: "switching the feed",
+        success: Success::json("The new state.", Named(api::FeedSwitch::NAME)),
+    },
+)
+.details("The switch is stored, and binds every writer. Turning the feed off ends all cursors.")
+.named_body(api::FeedSwitch::NAME, r#"{"enabled":true}"#)
+.errors(&[Denied]);
+
+async fn switch(call: Call) -> Answer {
+    let switch: api::FeedSwitch = call.read_own("switchChanges.request")?;
+    call.registry().switch_feed(switch.enabled).await?;
+    json(&switch)
+}

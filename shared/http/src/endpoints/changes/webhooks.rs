@@ -1,0 +1,137 @@
+//! The state of webhooks and their dead letters. No call names a destination: only the settings do.
+
+use crate::Limits;
+use crate::changes::{WebhookNotes, show_change};
+use crate::gate::sealing;
+use crate::protocol::cursor;
+use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{CURSOR, LIMIT};
+use crate::protocol::shape::Shape::{List, Named};
+use crate::service::call::{Answer, Answered, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use bytes::Bytes;
+use registrar_access::{Action, Resource};
+use registrar_api as api;
+use registrar_api::ErrorCode::WebhookNotFound;
+use registrar_registry::WEBHOOK;
+use registrar_settings::declared;
+use registrar_store::FeedCursor;
+
+const MOST_COUNTED: usize = 1_000;
+
+pub(crate) static LIST: Route = Route::get(
+    "/x/webhooks",
+    &list,
+    About {
+        id: "listWebhooks",
+        rule: Rule::Registry(Action::ReadAudit),
+        group: "Changes",
+        summary: "List the webhooks with their failures",
+        activity: "listing webhooks",
+        success: Success::json("Each webhook that a server has run, by name.", List(&Named(api::Webhook::NAME))),
+    },
+)
+.unkept();
+
+async fn list(call: Call) -> Answer {
+    let store = call.registry().store();
+    let (all, mut webhooks) = (store.all_progress(WEBHOOK).await?, Vec::new());
+    let latest = store.feed().await?.last.position;
+    for (name, progress) in all.into_iter().filter(|(_, progress)| progress.revision > 0) {
+        let notes = WebhookNotes::of(&progress).map_err(Failure::Internal)?;
+        let state = match notes {
+            WebhookNotes { is_stopped: true, .. } => "STOPPED",
+            WebhookNotes { attempts: 1.., .. } => "RETRYING",
+            _ => "ACTIVE",
+        };
+        webhooks.push(api::Webhook {
+            dead_letters: store.dead_letters(&name, 0, MOST_COUNTED).await?.len(),
+            name,
+            destination: notes.destination,
+            state: state.to_owned(),
+            lag: FeedCursor::parse(&notes.cursor).map_or(0, |cursor| latest.saturating_sub(cursor.position)),
+            attempts: notes.attempts,
+            next_attempt: notes.next_attempt,
+            last_success: notes.last_success,
+            last_failure: notes.last_failure,
+            last_error: notes.last_error,
+        });
+    }
+    json(&webhooks)
+}
+
+pub(crate) static FORGET: Route = Route::delete(
+    "/x/webhooks/{webhook}",
+    &forget,
+    About {
+        id: "forgetWebhook",
+        rule: Rule::Registry(Action::UpdateConfig),
+        group: "Changes",
+        summary: "Forget the progress and the dead letters of a webhook",
+        activity: "forgetting a webhook",
+        success: Success::nothing("They are removed."),
+    },
+)
+.details("A webhook that is still in the settings begins again, with the next change.")
+.errors(&[WebhookNotFound]);
+
+async fn forget(call: Call) -> Answer {
+    call.registry().insist(Action::UpdateConfig, Resource::Registry)?;
+    call.registry().forget_webhook(call.param("webhook")).await?;
+    Ok(Answered::with(Bytes::new()))
+}
+
+pub(crate) static DEAD_LETTERS: Route = Route::get(
+    "/x/webhooks/{webhook}/dead-letters",
+    &dead_letters,
+    About {
+        id: "listDeadLetters",
+        rule: Rule::Registry(Action::ReadAudit),
+        group: "Changes",
+        summary: "List the changes that a webhook has given up",
+        activity: "listing dead letters",
+        success: Success::json("The dead letters, in the order of the feed.", List(&Named(api::DeadLetter::NAME))),
+    },
+)
+.query(&[&LIMIT, &CURSOR])
+.errors(&[WebhookNotFound])
+.unkept();
+
+async fn dead_letters(call: Call) -> Answer {
+    let (name, limit) = (call.param("webhook"), call.page(Limits { default: 100, max: 1_000 })?.limit);
+    let after = cursor::read(&call.query, sealing(call.caller.as_ref()), |text| text.parse().ok())?;
+    call.registry().demand_webhook(name).await?;
+    let mut letters = call.registry().store().dead_letters(name, after.unwrap_or(0), limit + 1).await?;
+    let has_more = letters.len() > limit;
+    letters.truncate(limit);
+    let next = letters.last().filter(|_| has_more).map(|last| last.entry.cursor.position.to_string());
+    let source = call.options().values.get(&declared::REGISTRAR_CHANGES_SOURCE);
+    let shown = letters.into_iter().map(|letter| api::DeadLetter {
+        change: show_change(&letter.entry, &source),
+        error: letter.error,
+        failed: letter.failed,
+    });
+    Ok(Answered { next, ..json(&shown.collect::<Vec<_>>())? })
+}
+
+pub(crate) static RESEND: Route = Route::post(
+    "/x/webhooks/{webhook}/resend",
+    &resend,
+    About {
+        id: "resendWebhook",
+        rule: Rule::Registry(Action::UpdateConfig),
+        group: "Changes",
+        summary: "Send the dead letters of a webhook again",
+        activity: "asking a webhook to send again",
+        success: Success::nothing("The request is noted, and the sender follows it in the background."),
+    },
+)
+.details("It also ends a pause between attempts, and the stop after a response 410.")
+.writes()
+.errors(&[WebhookNotFound]);
+
+async fn resend(call: Call) -> Answer {
+    call.registry().resend_webhook(call.param("webhook")).await?;
+    Ok(Answered::with(Bytes::new()))
+}

@@ -1,0 +1,54 @@
+//! The start of a function that answers no request, and the services of AWS that it calls.
+
+use crate::aws::{AwsClient, AwsService};
+use crate::function::Function;
+use crate::run::{InitError, init, start_logging, variable};
+use crate::secrets;
+use registrar_http::{Access, CodecOptions, HttpService};
+use registrar_settings::{About, Values, declared};
+use registrar_store::Store;
+use serde_json::Value;
+use std::time::Duration;
+use tokio::time::timeout;
+
+const EVENTS: AwsService =
+    AwsService { name: "events", target: "AWSEvents", endpoint_variable: declared::REGISTRAR_EVENTS_ENDPOINT.name() };
+const TIMEOUT: Duration = Duration::from_secs(10);
+
+/// A function after its init.
+pub struct Worker {
+    /// The routes that only read.
+    pub service: HttpService,
+    /// The table, with the keys for sensitive values.
+    pub store: Store,
+    /// The settings.
+    pub values: Values,
+    function: Function,
+}
+
+impl Worker {
+    /// Starts the log and opens the table, as [`run`](crate::run) does.
+    pub async fn start() -> Result<Self, InitError> {
+        start_logging();
+        let values = Values::from_variables(About::is_for_functions, variable);
+        let values = values.map_err(|error| InitError(error.to_string()))?;
+        let function = init(Access::ReadsOnly, CodecOptions::default(), None, variable).await?;
+        Ok(Self { service: function.service.clone(), store: function.store.clone(), values, function })
+    }
+
+    /// Writes metrics and traces. Call it at the end of each invocation.
+    pub async fn finish(&self) {
+        self.function.epilogue.run(&self.store).await;
+    }
+
+    /// Reads the current value of a secret of Secrets Manager, in one attempt.
+    pub async fn secret(&self, arn: &str) -> Result<Vec<u8>, String> {
+        secrets::value(&AwsClient::new(secrets::SERVICE, &variable)?, arn).await
+    }
+}
+
+/// Calls `PutEvents` of EventBridge, in one attempt.
+pub async fn put_events(request: &Value) -> Result<Value, String> {
+    let answer = timeout(TIMEOUT, AwsClient::new(EVENTS, &variable)?.call("PutEvents", request)).await;
+    answer.map_err(|_| "EventBridge has not answered in time")?.map_err(|error| error.to_string())
+}

@@ -1,0 +1,115 @@
+//! The webhooks with their failures, and the dead letters of one (`docs/guides/changes.md`).
+
+use super::audit::in_words;
+use crate::address::{Address, PageName};
+use crate::api::{Listed, route};
+use crate::html::controls::{cursor_pager, hidden, long_table, post};
+use crate::html::notice::{Done, badge};
+use crate::html::time::instant;
+use crate::html::{cut, links};
+use crate::page::{Answer, Page};
+use http::Method;
+use maud::{Markup, html};
+use registrar_access::{Action, Resource};
+use registrar_api::{DeadLetter, Webhook};
+use registrar_model::Subject;
+
+const ROUTE: &str = "/x/webhooks";
+const ROWS: usize = 50;
+
+pub(crate) async fn show(page: &Page<'_>) -> Answer {
+    if let Some(name) = page.fields.given("name") {
+        return dead_letters(page, name).await;
+    }
+    let webhooks: Vec<Webhook> = page.api.get(Address::new(ROUTE)).await?;
+    let headings = ["Webhook", "State", "Lag", "Last success", "Last failure", "Dead letters"];
+    let rows = (webhooks.len(), webhooks.iter().map(|webhook| row(page, webhook)));
+    let content = html! {
+        @if webhooks.is_empty() {
+            div.empty {
+                p.lead { "There are no webhooks." }
+                p { "The operator names their receivers in REGISTRAR_WEBHOOKS, or on AWS in the parameter WebhooksSecret." }
+            }
+        } @else {
+            (long_table(page, "Webhooks", headings, rows, "The API has all."))
+        }
+    };
+    Ok(page.show("Webhooks", &content))
+}
+
+fn row(page: &Page<'_>, webhook: &Webhook) -> [Markup; 6] {
+    let has_failures = webhook.state != "ACTIVE" || webhook.dead_letters > 0;
+    [
+        html! {
+            bdi { (webhook.name) }
+            p.muted { (cut::line(&webhook.destination)) }
+        },
+        html! {
+            (badge(&webhook.state.to_lowercase()))
+            @if let Some(next) = webhook.next_attempt {
+                p.muted { "Attempt " (webhook.attempts + 1) " at " (instant(next)) }
+            }
+        },
+        html! { (webhook.lag) },
+        html! {
+            @if let Some(time) = webhook.last_success { (instant(time)) }
+        },
+        html! {
+            @if let Some((time, error)) = webhook.last_failure.zip(webhook.last_error.as_ref()) {
+                (instant(time))
+                p { samp { (cut::line(error)) } }
+            }
+        },
+        html! {
+            a href=(page.to_here(PageName::Webhooks).with("name", &webhook.name)) { (webhook.dead_letters) }
+            @if has_failures { (resend_button(page, &webhook.name)) }
+        },
+    ]
+}
+
+fn resend_button(page: &Page<'_>, name: &str) -> Markup {
+    let form = html! {
+        (hidden("name", &name))
+        button.quiet { "Send again" }
+    };
+    html! {
+        @if page.may_change(Action::UpdateConfig, Resource::Registry) { (post(page, PageName::Webhooks, &form)) }
+    }
+}
+
+async fn dead_letters(page: &Page<'_>, name: &str) -> Answer {
+    let list = route(ROUTE, &name, "/dead-letters").with("limit", ROWS).with("cursor", page.fields.text("cursor"));
+    let Listed { items, next } = page.api.list::<DeadLetter>(list).await?;
+    let rows = (items.len(), items.iter().map(|letter| letter_row(page, letter)));
+    let content = html! {
+        @if items.is_empty() {
+            p.notice { "This webhook has no dead letters." }
+        } @else {
+            div.actions { (resend_button(page, name)) }
+            (long_table(page, "Dead letters", ["Failed", "What", "Where", "Reason"], rows, "The API has all."))
+        }
+        (cursor_pager(page, page.to_here(PageName::Webhooks).with("name", name), next))
+    };
+    Ok(page.show(&format!("Dead letters of {name}"), &content))
+}
+
+fn letter_row(page: &Page<'_>, DeadLetter { change, error, failed }: &DeadLetter) -> [Markup; 4] {
+    let subject = Subject::parse(change.subject.as_deref().unwrap_or_default());
+    [
+        instant(*failed),
+        html! { (in_words(change.kind.trim_start_matches("registrar."))) },
+        html! {
+            @if subject.is_context() { (links::scope(page, &subject)) } @else { (links::subject(page, &subject)) }
+            @if let Some(version) = change.data.version { ", " (links::version(page, &subject, version)) }
+        },
+        html! {
+            samp { (cut::line(error)) }
+        },
+    ]
+}
+
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    let name: String = page.fields.needed("name")?;
+    page.api.change(Method::POST, route(ROUTE, &name, "/resend"), None).await?;
+    Ok(Done::Resending.at(page.to(PageName::Webhooks)))
+}

@@ -1,0 +1,110 @@
+//! The feed of changes as callers see it, its switch, and the requests to its consumers (`docs/guides/changes.md`).
+
+use crate::retry::Stop;
+use crate::{Registry, RegistryError};
+use registrar_access::{Action, Resource};
+use registrar_model::Subject;
+use registrar_store::{
+    Effect, FeedCursor, FeedError, FeedPage, Key, Layout, Scope, ask_consumer, forget_consumer, switch_feed,
+};
+
+/// The kind of consumer under which webhooks note their progress.
+pub const WEBHOOK: &str = "webhook";
+/// The dead letters that one transaction removes.
+const REMOVED: usize = 90;
+
+impl From<FeedError> for RegistryError {
+    fn from(error: FeedError) -> Self {
+        match error {
+            FeedError::Store(error) => error.into(),
+            other => Self::Feed(other),
+        }
+    }
+}
+
+impl Registry {
+    /// Turns the feed on or off for all writers of the table. Nothing is written if it is so already.
+    pub async fn switch_feed(&self, is_on: bool) -> Result<(), RegistryError> {
+        self.retry("switch the feed", || async {
+            let fetched = self.store.fetch_with_configs([Key::Settings(Scope::Shared, 0)]).await?;
+            let shared = fetched.settings(&Scope::Shared, 0)?;
+            let head = self.store.feed().await?;
+            if shared.has_feed == is_on {
+                return Ok(());
+            }
+            if is_on && self.store.layout(true).await? != Layout::Current {
+                return Err(Stop::Failed(FeedError::OldLayout.into()));
+            }
+            let effect = Effect::new(&Subject::parse(""), if is_on { "feedSwitchedOn" } else { "feedSwitchedOff" });
+            self.commit_change(switch_feed(&self.store, &shared, head)?, vec![effect]).await?;
+            // This read tells the rest of the process.
+            self.store.feed().await?;
+            Ok(())
+        })
+        .await
+    }
+
+    /// The changes that the caller may read, among the `limit` after a cursor.
+    pub async fn changes(&self, after: Option<FeedCursor>, limit: usize) -> Result<FeedPage, RegistryError> {
+        let mut page = self.store.changes(after, limit).await?;
+        page.changes.retain(|entry| self.shows_change(&entry.event.effect));
+        for entry in &mut page.changes {
+            let effect = &mut entry.event.effect;
+            if !self.has_right(Action::ReadAudit, Resource::of_scope(&effect.subject)) {
+                effect.detail = None;
+            }
+        }
+        Ok(page)
+    }
+
+    /// Asks the sender of a webhook to try again at once, and to send its dead letters.
+    pub async fn resend_webhook(&self, name: &str) -> Result<(), RegistryError> {
+        self.demand_webhook(name).await?;
+        let ask = || self.commit_change(ask_consumer(WEBHOOK, name), webhook_effect(name, "webhookResent"));
+        self.retry("ask a webhook", ask).await?;
+        self.store.bell().ring();
+        Ok(())
+    }
+
+    /// Removes the dead letters and the progress of a webhook. The progress goes last, so a repeated call finishes the work.
+    pub async fn forget_webhook(&self, name: &str) -> Result<(), RegistryError> {
+        self.demand_webhook(name).await?;
+        loop {
+            let letters = self.store.dead_letters(name, 0, REMOVED).await?;
+            if letters.is_empty() {
+                break;
+            }
+            self.store.remove_dead_letters(name, &letters).await?;
+        }
+        let forget = || self.commit_change(forget_consumer(WEBHOOK, name), webhook_effect(name, "webhookForgotten"));
+        self.retry("forget a webhook", forget).await
+    }
+
+    /// Fails unless a server has run a webhook of this name.
+    pub async fn demand_webhook(&self, name: &str) -> Result<(), RegistryError> {
+        let is_known = self.store.progress(WEBHOOK, name).await?.revision > 0;
+        if is_known { Ok(()) } else { Err(FeedError::NoConsumer(name.to_owned()).into()) }
+    }
+
+    /// A change is shown to those who may read what it changed. Any kind that is not named here needs the right to read the audit.
+    fn shows_change(&self, Effect { subject, outcome, .. }: &Effect) -> bool {
+        let is = |kinds: &[&str]| kinds.iter().any(|kind| outcome.starts_with(kind));
+        let scope = Resource::of_scope(subject);
+        let sees_scope = || subject.is_context() || self.sees(subject);
+        if is(&["registered", "imported", "cleared", "version", "subject", "associations", "draft"]) {
+            self.sees(subject)
+        } else if is(&["config", "contentRule"]) {
+            sees_scope() && self.shows(Action::ReadConfig, scope)
+        } else if is(&["mode"]) {
+            sees_scope() && self.shows(Action::ReadMode, scope)
+        } else if is(&["context"]) {
+            self.shows(Action::ReadContext, Resource::Context(subject.context()))
+        } else {
+            self.has_right(Action::ReadAudit, scope)
+        }
+    }
+}
+
+fn webhook_effect(name: &str, outcome: &'static str) -> Vec<Effect> {
+    vec![Effect::new(&Subject::parse(""), outcome).detailed(name.to_owned())]
+}

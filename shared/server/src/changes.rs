@@ -1,0 +1,59 @@
+//! What `serve` does for the feed of changes beside requests: it numbers changes and runs their consumers (`docs/guides/changes.md`).
+
+use registrar_delivery::{Consumer, Numbering, Receiver, Webhook, keep_running};
+use registrar_http::HttpService;
+use registrar_identity::read_key_file;
+use registrar_settings::{Values, declared};
+use registrar_store::{Deadline, Store, TimeLimit};
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// How often the outbox of a shared table is read. Each writer numbers its own changes at once, so this finds those of a dead one.
+const OUTBOX_POLL: Duration = Duration::from_secs(1);
+/// How often a consumer looks for changes that other processes have numbered.
+const CONSUMER_POLL: Duration = Duration::from_secs(5);
+const START_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
+
+/// Reads the webhooks of the settings.
+pub(crate) fn receivers(values: &Values) -> Result<Vec<Receiver>, String> {
+    let (inline, file) = (&declared::REGISTRAR_WEBHOOKS, &declared::REGISTRAR_WEBHOOKS_FILE);
+    match (values.get(inline), values.get(file)) {
+        (None, None) => Ok(Vec::new()),
+        (Some(_), Some(_)) => Err(format!("{} and {} exclude each other", inline.name(), file.name())),
+        (Some(json), None) => Receiver::parse_all(&json).map_err(|why| format!("{}: {why}", inline.name())),
+        (None, Some(path)) => {
+            let json = String::from_utf8(read_key_file(Path::new(&path))?).map_err(|error| error.to_string());
+            json.and_then(|json| Receiver::parse_all(&json)).map_err(|why| format!("{path}: {why}"))
+        }
+    }
+}
+
+/// Turns the feed on if the settings ask for it, and starts its tasks. `is_alone` says that no other process has the data.
+pub(crate) async fn start(
+    service: &HttpService,
+    store: &Store,
+    values: &Values,
+    receivers: Vec<Receiver>,
+    is_alone: bool,
+) -> Result<(), String> {
+    if values.get(&declared::REGISTRAR_CHANGES) || !receivers.is_empty() {
+        service.turn_feed_on().await?;
+    }
+    let source = values.get(&declared::REGISTRAR_CHANGES_SOURCE);
+    let mut consumers: Vec<Arc<dyn Consumer>> = Vec::new();
+    for receiver in receivers {
+        consumers.push(Arc::new(Webhook::new(receiver, &source, is_alone)?));
+    }
+    for consumer in &consumers {
+        let begun = consumer.begin(&store.for_request(&Deadline::new(START_TIME))).await;
+        begun.map_err(|why| format!("{}: {why}", consumer.name()))?;
+    }
+    let poll = |time| (!is_alone).then_some(time);
+    let numbering = Numbering { days: values.get(&declared::REGISTRAR_CHANGES_DAYS) };
+    tokio::spawn(keep_running(store.clone(), Arc::new(numbering), poll(OUTBOX_POLL)));
+    for consumer in consumers {
+        tokio::spawn(keep_running(store.clone(), consumer, poll(CONSUMER_POLL)));
+    }
+    Ok(())
+}

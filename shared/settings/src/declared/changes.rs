@@ -1,0 +1,33 @@
+//! The feed of changes and its receivers (`docs/guides/changes.md`).
+
+use crate::kinds::{Boolean, Form, Number, Text, TextOr};
+use crate::setting::Readers::{Functions, Serve};
+use crate::setting::settings;
+
+settings! {
+    title: "Changes and webhooks", readers: Servers;
+
+    /// The server turns the feed of changes on at its start, as it does for a webhook. Only `registrar changes off` turns it off.
+    REGISTRAR_CHANGES: Boolean = Boolean { default: false };
+
+    /// The feed keeps a change for this many days.
+    REGISTRAR_CHANGES_DAYS: Number<u64> = Number { default: 30, least: 1, most: Some(36_500) };
+
+    /// Each change names this as its `source`. Set it to the public URL of the registry.
+    REGISTRAR_CHANGES_SOURCE: TextOr = Text::of("a URI").or("registrar");
+
+    /// These receivers get the changes, each with its URL, secrets and filter.
+    REGISTRAR_WEBHOOKS: Text = Text::new(Form::Json, "a JSON list of webhooks"), secret(), read_by(Serve);
+
+    /// This file holds the webhooks, in place of `REGISTRAR_WEBHOOKS`.
+    REGISTRAR_WEBHOOKS_FILE: Text = Text::new(Form::Path, "a file with a JSON list of webhooks"), read_by(Serve);
+
+    /// This secret of Secrets Manager holds the webhooks of the function on the table's stream.
+    REGISTRAR_WEBHOOKS_ARN: Text = Text::of("the ARN of a secret"), read_by(Functions);
+
+    /// The function on the table's stream puts each change on this bus of EventBridge.
+    REGISTRAR_EVENT_BUS: Text = Text::of("the name or ARN of an event bus"), read_by(Functions);
+
+    /// EventBridge is reached at this endpoint, in place of that of the region.
+    REGISTRAR_EVENTS_ENDPOINT: Text = Text::URL, read_by(Functions);
+}

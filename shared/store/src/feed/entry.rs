@@ -1,0 +1,80 @@
+//! A change as the items of the feed hold it, and its place in the log.
+
+use crate::audit::EXPIRES;
+use crate::table::attributes::{Attributes, binary, number, text, wrong};
+use crate::table::{Item, Value};
+use crate::{AuditEvent, EventId, StoreError};
+use registrar_model::{Guid, SchemaType};
+use std::fmt;
+
+const EVENT: &str = "event";
+const GUID: &str = "guid";
+const TYPE: &str = "type";
+pub(super) const STAMP: &str = "st";
+
+/// A place in the log: after the change with this number.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct FeedCursor {
+    /// The number of the change. Numbers have no gaps.
+    pub position: u64,
+    /// Random. It tells this history from another one with the same numbers, as a restored table has.
+    pub stamp: u64,
+}
+
+impl FeedCursor {
+    /// Reads the text form.
+    pub fn parse(text: &str) -> Option<Self> {
+        let (position, stamp) = text.split_once('-').filter(|(_, stamp)| stamp.len() == 16)?;
+        Some(Self { position: position.parse().ok()?, stamp: u64::from_str_radix(stamp, 16).ok()? })
+    }
+}
+
+impl fmt::Display for FeedCursor {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}-{:016x}", self.position, self.stamp)
+    }
+}
+
+/// A change with its place.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FeedEntry {
+    /// The place after it.
+    pub cursor: FeedCursor,
+    /// The change.
+    pub event: AuditEvent,
+}
+
+impl FeedEntry {
+    pub(super) fn attributes(&self) -> Vec<(&'static str, Value<'static>)> {
+        let mut attributes = event_attributes(&self.event);
+        attributes.push((STAMP, number(self.cursor.stamp)));
+        attributes
+    }
+
+    pub(super) fn decode(item: &Item) -> Result<Self, StoreError> {
+        let key = item.sort_key();
+        let position = key.parse().map_err(|_| StoreError::Broken(format!("position {key} in the feed")))?;
+        let cursor = FeedCursor { position, stamp: Attributes::of(item).number(STAMP)? };
+        Ok(Self { cursor, event: decode_event(item)? })
+    }
+}
+
+/// Without the expiry of the audit, so that a change stays in the outbox however long nobody moves it.
+pub(super) fn event_attributes(event: &AuditEvent) -> Vec<(&'static str, Value<'static>)> {
+    let mut attributes = event.attributes();
+    attributes.retain(|(name, _)| *name != EXPIRES);
+    attributes.push((EVENT, text(event.id.to_string())));
+    if let Some((guid, schema_type)) = event.effect.schema {
+        attributes.extend([(GUID, binary(guid.0)), (TYPE, text(schema_type.name()))]);
+    }
+    attributes
+}
+
+pub(super) fn decode_event(item: &Item) -> Result<AuditEvent, StoreError> {
+    let attributes = Attributes::of(item);
+    let id = EventId::parse(attributes.text(EVENT)?).ok_or_else(|| wrong(EVENT, attributes.get(EVENT)))?;
+    let mut event = AuditEvent::decode_as(id, item)?;
+    let schema_type = attributes.optional_text(TYPE)?.and_then(SchemaType::parse);
+    event.effect.schema = attributes.optional_digest(GUID)?.map(Guid).zip(schema_type);
+    Ok(event)
+}

@@ -1,0 +1,63 @@
+//! The keys of the feed.
+
+use crate::audit::fingerprint;
+use crate::protocol::key::{SHARDS, escape};
+use crate::verify::report::Address;
+use registrar_model::Subject;
+
+pub(crate) const FEED_PK: &str = "FEED";
+pub(crate) const LOG_PK: &str = "LOG";
+/// The filter of the table's stream names this prefix.
+const OUTBOX: &str = "OUT/";
+const TURN: &str = "TURN/";
+const PROGRESS: &str = "CON/";
+const LETTERS: &str = "DEAD/";
+
+/// The changes of one subject or scope, which the feed keeps in order. It is a hash, since a name may fill a whole key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct Lane(u128);
+
+impl Lane {
+    pub(crate) fn of(subject: &Subject) -> Self {
+        let hash = fingerprint(subject.to_string().as_bytes()).0;
+        Self(hash[..16].iter().fold(0, |number, &byte| number << 8 | u128::from(byte)))
+    }
+
+    pub(crate) fn turn_pk(self) -> String {
+        format!("{TURN}{:032x}", self.0)
+    }
+
+    pub(crate) fn outbox_pk(self) -> String {
+        outbox_pk(self.0.to_le_bytes()[0] % SHARDS)
+    }
+
+    pub(crate) fn outbox_sk(self, turn: u64) -> String {
+        format!("{:032x}#{turn:020}", self.0)
+    }
+
+    pub(super) fn parse_outbox_sk(key: &str) -> Option<(Self, u64)> {
+        let (lane, turn) = key.split_once('#')?;
+        Some((Self(u128::from_str_radix(lane, 16).ok()?), turn.parse().ok()?))
+    }
+}
+
+pub(super) fn outbox_pk(shard: u8) -> String {
+    format!("{OUTBOX}{shard}")
+}
+
+pub(crate) fn position_sk(position: u64) -> String {
+    format!("{position:020}")
+}
+
+pub(crate) fn progress_pk(kind: &str) -> String {
+    format!("{PROGRESS}{kind}")
+}
+
+pub(crate) fn letters_pk(consumer: &str) -> String {
+    format!("{LETTERS}{}", escape(consumer))
+}
+
+/// Whether an item belongs to the feed. These items come and go by themselves, so no other item tells which must exist.
+pub(crate) fn is_of_feed((pk, _): &Address) -> bool {
+    pk == FEED_PK || pk == LOG_PK || [OUTBOX, TURN, PROGRESS, LETTERS].iter().any(|prefix| pk.starts_with(prefix))
+}

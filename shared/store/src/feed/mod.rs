@@ -1,0 +1,34 @@
+//! The feed of changes (`docs/internals/storage.md`).
+//!
+//! While the switch is on, each change leaves an item in the `outbox`, in its own transaction. Any process later moves these items
+//! to the `log`, which numbers them without gaps. No step looks at a clock, and a late commit just gets a later number.
+
+mod bell;
+mod entry;
+pub(crate) mod key;
+mod letters;
+mod log;
+mod outbox;
+mod progress;
+pub(crate) mod switch;
+
+pub use bell::{Bell, Ringing};
+pub use entry::{FeedCursor, FeedEntry};
+pub use letters::DeadLetter;
+pub use log::{FeedError, FeedPage};
+pub(crate) use outbox::MOST_ACTIONS;
+pub use progress::{Progress, ask_consumer, forget_consumer};
+pub use switch::{FeedHead, switch_feed};
+
+use futures_util::lock::Mutex;
+use std::sync::atomic::AtomicBool;
+
+/// What a process remembers of the feed. No answer depends on it.
+#[derive(Debug, Default)]
+pub(crate) struct FeedMemory {
+    /// The switch as it was seen last. A transaction that relies on this has it as a condition.
+    is_on: AtomicBool,
+    bell: Bell,
+    /// Two tasks that number the same changes would cancel each other.
+    numbering: Mutex<()>,
+}

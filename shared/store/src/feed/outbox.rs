@@ -1,0 +1,110 @@
+//! The outbox: changes that have committed and have no number yet.
+//!
+//! Each lane counts its changes in a *turn* item, so their order needs no clock, and writers of different subjects share no item.
+
+use super::entry::{decode_event, event_attributes};
+use super::key::{Lane, outbox_pk};
+use crate::protocol::key::SHARDS;
+use crate::protocol::plan::{Action, Guard, GuardName};
+use crate::table::attributes::{Attributes, number};
+use crate::table::{Change, Item, Range, Test};
+use crate::{AuditEvent, Key, Plan, Store, StoreError};
+use futures_util::future::try_join_all;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The most that the feed adds to a transaction on one subject: its turn, and two changes.
+pub(crate) const MOST_ACTIONS: usize = 3;
+const TURN: &str = "n";
+
+/// A change in the outbox.
+pub(super) struct Pending {
+    pub(super) lane: Lane,
+    pub(super) turn: u64,
+    pub(super) event: AuditEvent,
+}
+
+impl Pending {
+    fn decode(item: &Item) -> Result<Self, StoreError> {
+        let key = item.sort_key();
+        let (lane, turn) = Lane::parse_outbox_sk(key).ok_or_else(|| StoreError::Broken(format!("outbox key {key}")))?;
+        Ok(Self { lane, turn, event: decode_event(item)? })
+    }
+
+    fn predecessor(&self) -> Key {
+        Key::Outbox(self.lane, self.turn.saturating_sub(1))
+    }
+}
+
+impl Store {
+    /// Decides whether the effects of a plan enter the feed. If no guard item was read for it, the plan gets the switch as a condition.
+    pub(crate) fn bind_to_switch(&self, plan: &mut Plan) -> bool {
+        if plan.effects.is_empty() {
+            return false;
+        }
+        plan.has_feed.unwrap_or_else(|| *plan.expects_feed.insert(self.expects_feed()))
+    }
+
+    /// Adds the events of a plan to it, each under the next turn of its lane.
+    pub(crate) async fn add_to_outbox(&self, plan: &mut Plan, events: &[AuditEvent]) -> Result<(), StoreError> {
+        let mut lanes: BTreeMap<Lane, Vec<&AuditEvent>> = BTreeMap::new();
+        for event in events {
+            lanes.entry(Lane::of(&event.effect.subject)).or_default().push(event);
+        }
+        let turns = self.fetch(lanes.keys().copied().map(Key::Turn)).await?;
+        for (lane, events) in lanes {
+            let seen = turns.item(&Key::Turn(lane)).map_or(Ok(0), |item| Attributes::of(item).count(TURN))?;
+            let mut turn = seen;
+            for event in events {
+                turn += 1;
+                plan.push(Key::Outbox(lane, turn), Change::Put(event_attributes(event)), Vec::new());
+            }
+            let guards = vec![Guard::new(GuardName::TurnSeen, Test::Counts(TURN, seen))];
+            plan.actions.push(Action { key: Key::Turn(lane), change: Change::Put(vec![(TURN, number(turn))]), guards });
+        }
+        Ok(())
+    }
+
+    /// A commit has filled the outbox.
+    pub(crate) fn note_fed(&self) {
+        self.note_switch(true);
+        self.bell().ring();
+    }
+
+    /// Up to `most` changes that may get numbers in this order, and whether the outbox had more.
+    pub(super) async fn pending(&self, most: usize) -> Result<(Vec<Pending>, bool), StoreError> {
+        let read = |shard| self.query(Range { limit: Some(most + 1), ..Range::all(outbox_pk(shard), "") });
+        let items = try_join_all((0..SHARDS).map(read)).await?.concat();
+        let found = items.iter().map(Pending::decode).collect::<Result<Vec<_>, _>>()?;
+        let mut ready = by_time(self.without_overtakers(found).await?);
+        ready.truncate(most);
+        let has_more = ready.len() < items.len();
+        Ok((ready, has_more))
+    }
+
+    /// A range is no snapshot: it may have passed the place of a change before its commit, and still hold the next one of that lane.
+    /// A second read finds the earlier change, and the later ones then wait for the next round.
+    async fn without_overtakers(&self, mut found: Vec<Pending>) -> Result<Vec<Pending>, StoreError> {
+        let seen: BTreeSet<Key> = found.iter().map(|change| Key::Outbox(change.lane, change.turn)).collect();
+        let unseen = found.iter().filter(|change| change.turn > 1).map(Pending::predecessor);
+        let missed = self.fetch(unseen.filter(|key| !seen.contains(key)).collect::<Vec<_>>()).await?;
+        let mut waiting = BTreeSet::new();
+        found.retain(|change| {
+            if missed.item(&change.predecessor()).is_some() {
+                waiting.insert(change.lane);
+            }
+            !waiting.contains(&change.lane)
+        });
+        Ok(found)
+    }
+}
+
+/// Merges the lanes by the writers' clocks, which is the order that people expect. Each lane keeps its own order.
+fn by_time(found: Vec<Pending>) -> Vec<Pending> {
+    let mut latest = BTreeMap::new();
+    let timed = found.into_iter().map(|change| {
+        let time: &mut u64 = latest.entry(change.lane).or_default();
+        *time = change.event.id.micros.max(*time);
+        ((*time, change.lane, change.turn), change)
+    });
+    timed.collect::<BTreeMap<_, _>>().into_values().collect()
+}

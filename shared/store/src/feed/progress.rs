@@ -1,0 +1,101 @@
+//! How far each consumer of the feed has come, and which process works for it.
+
+use super::key::progress_pk;
+use crate::subjects::head::REVISION;
+use crate::table::attributes::{Attributes, number, text};
+use crate::table::{Change, Edit, Item, Outcome, Range, Test};
+use crate::{Key, Plan, PlanName, Store, StoreError};
+
+const ASKED: &str = "ak";
+const STATE: &str = "bd";
+const UNTIL: &str = "hu";
+const OWNER: &str = "ow";
+
+/// The item of one consumer. The default is that of a consumer without one.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Progress {
+    /// One more with each save.
+    pub revision: u64,
+    /// What the consumer wants to remember, such as its cursor.
+    pub state: String,
+    /// The random number of the worker that has the lease; 0 if none has.
+    pub owner: u64,
+    /// The end of the lease by the owner's clock, in milliseconds since the epoch.
+    pub until: u64,
+    /// How often [`ask_consumer`] has committed. A save leaves it alone.
+    pub asked: u64,
+}
+
+impl Progress {
+    fn decode(item: &Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(item);
+        Ok(Self {
+            asked: item.count(ASKED)?,
+            state: item.optional_text(STATE)?.unwrap_or_default().to_owned(),
+            until: item.count(UNTIL)?,
+            owner: item.count(OWNER)?,
+            revision: item.count(REVISION)?,
+        })
+    }
+}
+
+/// The transaction that leaves a request for whichever process works for a consumer.
+pub fn ask_consumer(kind: &'static str, name: &str) -> Plan {
+    change(kind, name, Change::Update(vec![Edit::Add(ASKED, 1)]))
+}
+
+/// The transaction that removes the item of a consumer.
+pub fn forget_consumer(kind: &'static str, name: &str) -> Plan {
+    change(kind, name, Change::Delete)
+}
+
+fn change(kind: &'static str, name: &str, change: Change) -> Plan {
+    let mut plan = Plan::new(PlanName::Clear);
+    plan.push(Key::Progress(kind, name.to_owned()), change, Vec::new());
+    plan
+}
+
+impl Store {
+    /// Reads the item of a consumer.
+    pub async fn progress(&self, kind: &'static str, name: &str) -> Result<Progress, StoreError> {
+        let item = self.get(&Key::Progress(kind, name.to_owned())).await?;
+        Ok(item.as_ref().map(Progress::decode).transpose()?.unwrap_or_default())
+    }
+
+    /// Reads the items of all consumers of a kind, by name.
+    pub async fn all_progress(&self, kind: &'static str) -> Result<Vec<(String, Progress)>, StoreError> {
+        let items = self.query(Range::all(progress_pk(kind), "")).await?;
+        items.iter().map(|item| Ok((item.sort_key().to_owned(), Progress::decode(item)?))).collect()
+    }
+
+    /// Saves state and lease under the next revision. Returns `false` if the item has another revision than `progress`, which a lost
+    /// response can cause, too. A save is as much progress as a commit.
+    pub async fn save_progress(
+        &self,
+        kind: &'static str,
+        name: &str,
+        progress: &mut Progress,
+    ) -> Result<bool, StoreError> {
+        let edits = vec![
+            Edit::Set(REVISION, number(progress.revision + 1)),
+            Edit::Set(STATE, text(progress.state.clone())),
+            Edit::Set(OWNER, number(progress.owner)),
+            Edit::Set(UNTIL, number(progress.until)),
+        ];
+        let test = Some(Test::Counts(REVISION, progress.revision));
+        let saved = self.update(Key::Progress(kind, name.to_owned()), Change::Update(edits), test).await?;
+        let Some(item) = saved else { return Ok(false) };
+        *progress = Progress::decode(&item)?;
+        self.deadline.renew(self.runtime().now());
+        Ok(true)
+    }
+
+    /// Removes the item of a consumer, without an event.
+    pub async fn remove_progress(&self, kind: &'static str, name: &str) -> Result<(), StoreError> {
+        let mut budget = self.retry_budget();
+        while self.commit(forget_consumer(kind, name)).await? == Outcome::Overtaken {
+            budget.conflict("remove a consumer of the feed").await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,101 @@
+//! The switch of the feed, and the head of its log.
+//!
+//! The switch lies in the guard items, of which every transaction checks one, so it binds every writer at once. The layout item
+//! repeats it for the start of a process, and the head for readers.
+
+use super::entry::{FeedCursor, STAMP};
+use crate::protocol::plan::{Guard, GuardName};
+use crate::table::attributes::{Attributes, number};
+use crate::table::{Change, Edit, Item, Test, Value};
+use crate::{Key, Plan, Scope, SettingsChange, SettingsItem, Store, StoreError, set_scope};
+use std::sync::atomic::Ordering;
+
+/// 1 while the feed is on.
+pub(crate) const SWITCH: &str = "fd";
+const FIRST: &str = "fl";
+const LAST: &str = "n";
+
+/// The state of the feed. The default is that of a table which never had one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct FeedHead {
+    /// Whether changes enter the feed.
+    pub is_on: bool,
+    /// The place after the last change that has a number.
+    pub last: FeedCursor,
+    /// The position at which the feed was switched on. Changes before it may be missing.
+    pub(super) first: u64,
+}
+
+impl FeedHead {
+    /// Replaces the head that was read as `seen`. Every write draws a new stamp.
+    pub(super) fn replace(self, seen: Self, plan: &mut Plan) {
+        let item = vec![
+            attribute(self.is_on),
+            (FIRST, number(self.first)),
+            (LAST, number(self.last.position)),
+            (STAMP, number(self.last.stamp)),
+        ];
+        let guard = Guard::new(GuardName::FeedSeen, Test::Counts(STAMP, seen.last.stamp));
+        plan.actions.push(crate::Action { key: Key::Feed, change: Change::Put(item), guards: vec![guard] });
+    }
+}
+
+pub(crate) fn attribute(is_on: bool) -> (&'static str, Value<'static>) {
+    (SWITCH, number(u8::from(is_on)))
+}
+
+pub(crate) fn is_on_in(item: &Attributes<'_>) -> Result<bool, StoreError> {
+    Ok(item.count(SWITCH)? > 0)
+}
+
+/// The condition on the guard item of a transaction that has not read the switch.
+pub(crate) fn guard(is_on: bool) -> Guard {
+    Guard::new(GuardName::SwitchSeen, Test::Counts(SWITCH, is_on.into()))
+}
+
+/// The transaction that turns the switch to the other side. `shared` are the settings of the top level, whose revision it raises.
+/// The new stamp ends all earlier cursors.
+pub fn switch_feed(store: &Store, shared: &SettingsItem, head: FeedHead) -> Result<Plan, StoreError> {
+    let is_on = !shared.has_feed;
+    let mut plan = set_scope(&SettingsChange {
+        scope: &Scope::Shared,
+        revision: shared.revision,
+        after: &SettingsItem { has_feed: is_on, ..shared.clone() },
+        consulted: &[],
+        data_keys: store.keys(),
+    })?;
+    // The switch itself is no change of the feed that it begins or ends.
+    plan.has_feed = Some(false);
+    let (name, value) = attribute(is_on);
+    plan.push(Key::Layout, Change::Update(vec![Edit::Set(name, value)]), Vec::new());
+    let last = FeedCursor { position: head.last.position, stamp: store.runtime().entropy.next() };
+    FeedHead { is_on, last, first: last.position }.replace(head, &mut plan);
+    Ok(plan)
+}
+
+impl Store {
+    /// Reads the head of the feed.
+    pub async fn feed(&self) -> Result<FeedHead, StoreError> {
+        let Some(item) = self.get(&Key::Feed).await? else { return Ok(FeedHead::default()) };
+        self.note_switch_in(&item)?;
+        let item = Attributes::of(&item);
+        let last = FeedCursor { position: item.number(LAST)?, stamp: item.number(STAMP)? };
+        Ok(FeedHead { is_on: is_on_in(&item)?, last, first: item.number(FIRST)? })
+    }
+
+    /// Whether the feed was on when this process last saw the switch. It makes no read.
+    pub fn expects_feed(&self) -> bool {
+        self.shared.feed.is_on.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn note_switch_in(&self, item: &Item) -> Result<(), StoreError> {
+        self.note_switch(is_on_in(&Attributes::of(item))?);
+        Ok(())
+    }
+
+    pub(super) fn note_switch(&self, is_on: bool) {
+        if self.shared.feed.is_on.swap(is_on, Ordering::Relaxed) != is_on {
+            self.bell().ring();
+        }
+    }
+}
