@@ -79,6 +79,18 @@ Parameters:
     Description: "Public address of the web UI, such as https://registry.example.com/ui. Needed only for OIDC or behind a proxy." }
   UiDashboardUrl: { Type: String, Default: "", AllowedPattern: '(https://\S+)?',
     Description: "Address of a dashboard to which the web UI links, such as the output Url of infra/metrics.yaml. Empty for none." }
+  Changes: { Type: String, Default: "false", AllowedValues: ["false", "true"],
+    Description: "Turns the feed of changes on, and adds the function on the table's stream that delivers it: docs/guides/changes.md." }
+  ChangesDays: { Type: Number, Default: "30", MinValue: 1, MaxValue: 36500,
+    Description: "Days the feed keeps a change." }
+  ChangesSource: { Type: String, Default: registrar, AllowedPattern: '\S+',
+    Description: "The source that each change names, such as the public URL of the registry." }
+  EventBus: { Type: String, Default: "", AllowedPattern: '[\w./-]{0,256}',
+    Description: "Name of a bus of EventBridge that gets each change, such as default. Empty for none." }
+  WebhooksSecret: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\w/+=.@-]+)?',
+    Description: "ARN of a secret with the JSON list of webhooks. Empty for none." }
+  StreamArn: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:dynamodb:[a-z0-9-]+:[0-9]{12}:table/[\w.-]+/stream/[\w.:-]+)?',
+    Description: "With Changes=true, the stream of an ExistingTable. It may have any view type." }
   ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
     Description: "Name of the table to use. If empty, the stack has a table of its own, empty at first. A stack of 0.1.0 must set it." }
   ReplicaRegion: { Type: String, Default: "", AllowedPattern: "([a-z]+(-[a-z]+)+-[0-9]+)?",
@@ -163,6 +175,20 @@ Rules:
     Assertions:
       - Assert: !Equals [!Ref Replica, "false"]
         AssertDescription: A replica cannot note what it has copied. Set AuditLogGroup in the region that writes.
+  TheWritingRegionDeliversChanges:
+    RuleCondition: !Equals [!Ref Changes, "true"]
+    Assertions:
+      - Assert: !Equals [!Ref Replica, "false"]
+        AssertDescription: A replica has no feed. Set Changes in the region that writes.
+      - Assert: !Or [!Equals [!Ref ExistingTable, ""], !Not [!Equals [!Ref StreamArn, ""]]]
+        AssertDescription: Changes=true over an ExistingTable needs StreamArn. Give the table a stream with update-table.
+      - Assert: !Or [!Not [!Equals [!Ref ExistingTable, ""]], !Equals [!Ref StreamArn, ""]]
+        AssertDescription: StreamArn is only for an ExistingTable.
+  DestinationsNeedChanges:
+    RuleCondition: !Equals [!Ref Changes, "false"]
+    Assertions:
+      - Assert: !And [!Equals [!Ref EventBus, ""], !Equals [!Ref WebhooksSecret, ""]]
+        AssertDescription: EventBus and WebhooksSecret need Changes=true.
   DataKeysHaveAKey:
     RuleCondition: !Not [!Equals [!Ref KmsDataKeys, ""]]
     Assertions:
@@ -221,6 +247,10 @@ Conditions:
   AllowsUiByName: !And [!Condition HasUi, !Or [!Condition ByIam, !Condition ByOwnAuthorizer]]
   LimitsWriters: !Not [!Equals [!Ref WriterConcurrency, "none"]]
   HasAlarms: !Not [!Equals [!Ref AlarmTopicArn, ""]]
+  HasChanges: !Equals [!Ref Changes, "true"]
+  HasEventBus: !Not [!Equals [!Ref EventBus, ""]]
+  HasWebhooks: !Not [!Equals [!Ref WebhooksSecret, ""]]
+  WatchesChanges: !And [!Condition HasChanges, !Condition HasAlarms]
   Gradual: !And [!Condition HasAlarms, !Not [!Equals [!Ref Rollout, AllAtOnce]]]
 
 Globals:
@@ -247,7 +277,7 @@ Globals:
     Tracing: &tracing !Select
       - 0
       - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref Replica, !Ref BasePath, !Ref IdRange,
-         !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
+         !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search, !Ref Changes, !Ref ChangesSource,
          !Ref KekKmsKeyArns, !Ref ReaderConcurrency, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
          !Ref MaxStalenessSeconds, !Ref PlatformLog,
@@ -264,6 +294,8 @@ Globals:
         REGISTRAR_BASE_PATH: !Ref BasePath
         REGISTRAR_ID_RANGE: !Ref IdRange
         REGISTRAR_SEARCH: !Ref Search
+        REGISTRAR_CHANGES: !Ref Changes
+        REGISTRAR_CHANGES_SOURCE: !Ref ChangesSource
         REGISTRAR_KMS_DATA_KEYS: !Ref KmsDataKeys
         REGISTRAR_KEK_KMS_KEY_ARNS: !Ref KekKmsKeyArns
         REGISTRAR_FRONTS: rest-api
@@ -310,9 +342,9 @@ Resources:
             ReadOnDemandThroughputSettings: *readCap
           - !Ref AWS::NoValue
       WriteOnDemandThroughputSettings: !If [CapsWrites, { MaxWriteRequestUnits: !Ref MaxWriteUnits }, !Ref AWS::NoValue]
-      # A second region needs the stream.
+      # A second region and ChangesFunction need the stream.
       StreamSpecification: { StreamViewType: NEW_AND_OLD_IMAGES }
-      # Only audit events have the attribute.
+      # Only audit events and the changes of the feed have the attribute.
       TimeToLiveSpecification: { AttributeName: expires, Enabled: true }
       SSESpecification:
         SSEEnabled: true
@@ -765,6 +797,115 @@ Resources:
                 ForAnyValue:StringLike:
                   dynamodb:LeadingKeys: [KEY, KEY/*/*, POL, POL/*, KEK, DEK/*, EVC/*]
 
+  ChangesFunction:
+    # checkov:skip=CKV_AWS_116:The stream has ChangesQueue. If an event of the schedule is lost, the next one does its work.
+    # checkov:skip=CKV_AWS_117:The function calls nothing inside a VPC.
+    # checkov:skip=CKV_AWS_173:The environment has no secret in clear.
+    Type: AWS::Serverless::Function
+    Condition: HasChanges
+    Metadata:
+      BuildMethod: rust-cargolambda
+      BuildProperties:
+        Binary: registrar-changes
+    Properties:
+      Description: Numbers changes, and delivers them to EventBridge and webhooks; changes no schema
+      CodeUri: functions/changes
+      # The last 50 seconds are for a receiver that is slow.
+      Timeout: 120
+      AutoPublishAliasAllProperties: true
+      DeploymentPreference: { PassthroughCondition: true }
+      ReservedConcurrentExecutions: !If [LimitsWriters, !Ref WriterConcurrency, !Ref AWS::NoValue]
+      Tracing: !Select [0, [*tracing, !Ref ChangesDays, !Ref EventBus, !Ref WebhooksSecret]]
+      LoggingConfig:
+        LogGroup: !Ref ChangesLogs
+      Environment:
+        Variables:
+          REGISTRAR_CHANGES_DAYS: !Ref ChangesDays
+          REGISTRAR_EVENT_BUS: !Ref EventBus
+          REGISTRAR_WEBHOOKS_ARN: !Ref WebhooksSecret
+      Policies:
+        - Version: "2012-10-17"
+          Statement:
+            - *readTable
+            - *decrypt
+            - *noAuditEvents
+            # It calls other people's servers, so a flaw in it must not let them change a schema.
+            - Sid: WriteFeed
+              Effect: Allow
+              Action: [dynamodb:PutItem, dynamodb:UpdateItem, dynamodb:DeleteItem]
+              Resource: *tableArn
+              Condition:
+                ForAllValues:StringLike:
+                  dynamodb:LeadingKeys: [FEED, LOG, OUT/*, CON/*, DEAD/*]
+            - { Sid: CheckLayout, Effect: Allow, Action: "dynamodb:ConditionCheckItem", Resource: *tableArn }
+            - Sid: ReadStream
+              Effect: Allow
+              Action: [dynamodb:DescribeStream, dynamodb:GetRecords, dynamodb:GetShardIterator, dynamodb:ListStreams]
+              Resource: &stream !If [OwnsTable, !GetAtt GlobalTable.StreamArn, !Ref StreamArn]
+            - { Sid: KeepFailedRecords, Effect: Allow, Action: "sqs:SendMessage", Resource: !GetAtt ChangesQueue.Arn }
+            - !If
+              - HasEventBus
+              - Sid: PutEvents
+                Effect: Allow
+                Action: events:PutEvents
+                Resource: !Sub arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${EventBus}
+              - !Ref AWS::NoValue
+            - !If
+              - HasWebhooks
+              - { Sid: ReadWebhooks, Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref WebhooksSecret }
+              - !Ref AWS::NoValue
+
+  # A record only says that the outbox has a change. The schedule finds those from before the first record, too.
+  ChangesStream:
+    Type: AWS::Lambda::EventSourceMapping
+    Condition: HasChanges
+    Properties:
+      FunctionName: !Ref ChangesFunction.Alias
+      EventSourceArn: *stream
+      StartingPosition: LATEST
+      BatchSize: 1000
+      FilterCriteria: { Filters: [{ Pattern: '{"eventName":["INSERT"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"OUT/"}]}}}}' }] }
+      FunctionResponseTypes: [ReportBatchItemFailures]
+      MaximumRetryAttempts: 5
+      DestinationConfig: { OnFailure: { Destination: !GetAtt ChangesQueue.Arn } }
+
+  ChangesQueue:
+    # checkov:skip=CKV_AWS_27:SQS encrypts the queue with its own key, and a message has only positions in the stream.
+    Type: AWS::SQS::Queue
+    Condition: HasChanges
+    Properties: { MessageRetentionPeriod: 1209600, SqsManagedSseEnabled: true }
+
+  ChangesSchedule:
+    Type: AWS::Events::Rule
+    Condition: HasChanges
+    Properties:
+      ScheduleExpression: rate(1 minute)
+      Targets: [{ Id: changes, Arn: !Ref ChangesFunction.Alias }]
+
+  ChangesPermission:
+    Type: AWS::Lambda::Permission
+    Condition: HasChanges
+    Properties:
+      Action: lambda:InvokeFunction
+      FunctionName: !Ref ChangesFunction.Alias
+      Principal: events.amazonaws.com
+      SourceArn: !GetAtt ChangesSchedule.Arn
+
+  ChangesLogs:
+    # checkov:skip=CKV_AWS_158:CloudWatch encrypts logs with its own key.
+    Type: AWS::Logs::LogGroup
+    Condition: HasChanges
+    Properties: { RetentionInDays: !Ref LogRetentionDays }
+
+  # A dead letter of a webhook fails no invocation.
+  ChangesErrors:
+    Type: AWS::Logs::MetricFilter
+    Condition: WatchesChanges
+    Properties:
+      LogGroupName: !Ref ChangesLogs
+      FilterPattern: '{ $.level = "ERROR" }'
+      MetricTransformations: [{ MetricNamespace: registrar/changes, MetricName: !Ref AWS::StackName, MetricValue: "1" }]
+
   UiKey:
     # checkov:skip=CKV_AWS_149:Secrets Manager encrypts the secret with its own key, and no other account reads it.
     Type: AWS::SecretsManager::Secret
@@ -943,6 +1084,26 @@ Resources:
             Namespace: AWS/DynamoDB, MetricName: ReadThrottleEvents, Dimensions: [{ Name: TableName, Value: *table }] } } }
         - { Id: writes, ReturnData: false, MetricStat: { Period: 60, Stat: Sum, Metric: {
             Namespace: AWS/DynamoDB, MetricName: WriteThrottleEvents, Dimensions: [{ Name: TableName, Value: *table }] } } }
+
+  # It ends no rollout, since a receiver that is down can raise it.
+  ChangesAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Condition: WatchesChanges
+    Properties:
+      AlarmDescription: Changes are not delivered, or the dead-letter queue has records
+      ComparisonOperator: GreaterThanOrEqualToThreshold
+      Threshold: 1
+      EvaluationPeriods: 1
+      TreatMissingData: notBreaching
+      AlarmActions: [!Ref AlarmTopicArn]
+      Metrics:
+        - { Id: result, Expression: "SUM(METRICS())" }
+        - { Id: failed, ReturnData: false, MetricStat: { Period: 300, Stat: Sum, Metric: {
+            Namespace: AWS/Lambda, MetricName: Errors, Dimensions: [{ Name: FunctionName, Value: !Ref ChangesFunction }] } } }
+        - { Id: queued, ReturnData: false, MetricStat: { Period: 300, Stat: Sum, Metric: { Namespace: AWS/SQS,
+            MetricName: ApproximateNumberOfMessagesVisible, Dimensions: [{ Name: QueueName, Value: !GetAtt ChangesQueue.QueueName }] } } }
+        - { Id: logged, ReturnData: false, MetricStat: { Period: 300, Stat: Sum, Metric: {
+            Namespace: registrar/changes, MetricName: !Ref AWS::StackName } } }
 
 Outputs:
   Url:

@@ -111,7 +111,7 @@ def main() -> None:
     # The functions inherit this environment, so it must not lead them to an account or to another registry.
     for name in [name for name in os.environ if name.startswith(("AWS_", "REGISTRAR_"))]:
         del os.environ[name]
-    os.environ.update({f"REGISTRAR_{service}ENDPOINT": url for service in ("", "KMS_", "LOGS_", "SECRETS_")})
+    os.environ.update({f"REGISTRAR_{service}ENDPOINT": url for service in ("", "EVENTS_", "KMS_", "LOGS_", "SECRETS_")})
     os.environ.update(
         AWS_ENDPOINT_URL=url, AWS_ACCESS_KEY_ID="test", AWS_SECRET_ACCESS_KEY="test", AWS_EC2_METADATA_DISABLED="true",
         AWS_REGION=given.region, AWS_DEFAULT_REGION=given.region, AWS_CONFIG_FILE=os.devnull, AWS_SHARED_CREDENTIALS_FILE=os.devnull,

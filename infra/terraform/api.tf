@@ -28,7 +28,7 @@ locals {
     },
   ]
   methods_of = merge([for group in concat(local.routes, var.ui ? local.page_routes : []) : { for path in group.paths : path => group.methods }]...)
-  operations = { for key in local.functions : key => {
+  operations = { for key in local.behind_api : key => {
     security                        = local.by_iam && key != "ui" ? [{ iam = [] }] : []
     responses                       = { "200" = { description = "The answer of the function with any status" } }
     x-amazon-apigateway-integration = { type = "aws_proxy", httpMethod = "POST", uri = aws_lambda_function.this[key].invoke_arn }

@@ -1,5 +1,6 @@
 locals {
-  functions     = toset(concat(["read", "write"], var.ui ? ["ui"] : []))
+  behind_api    = toset(concat(["read", "write"], var.ui ? ["ui"] : []))
+  functions     = setunion(local.behind_api, var.changes ? ["changes"] : [])
   notes_key_use = contains(["keys", "report-only"], var.access)
 
   environment = {
@@ -7,6 +8,8 @@ locals {
     REGISTRAR_BASE_PATH             = var.base_path
     REGISTRAR_ID_RANGE              = var.id_range
     REGISTRAR_SEARCH                = var.search
+    REGISTRAR_CHANGES               = var.changes
+    REGISTRAR_CHANGES_SOURCE        = var.changes_source
     REGISTRAR_KMS_DATA_KEYS         = var.kms_data_keys
     REGISTRAR_KEK_KMS_KEY_ARNS      = join(",", var.kek_kms_key_arns)
     REGISTRAR_FRONTS                = "rest-api"
@@ -55,8 +58,8 @@ locals {
       Resource = var.secret_arns
     }
   }
-  table_rights = { read = ["ReadTable"], write = ["ReadTable", "WriteTable"], ui = ["ReadTable", "WriteTable"] }
-  kek_rights   = { read = ["UnwrapDeks"], write = ["UnwrapDeks", "WrapDeks"], ui = [] }
+  table_rights = { read = ["ReadTable"], write = ["ReadTable", "WriteTable"], ui = ["ReadTable", "WriteTable"], changes = ["ReadTable"] }
+  kek_rights   = { read = ["UnwrapDeks"], write = ["UnwrapDeks", "WrapDeks"], ui = [], changes = [] }
   other_rights = compact([var.kms_data_keys == "" ? "" : "DecryptDataKeys", length(var.secret_arns) == 0 ? "" : "ReadSecrets"])
 }
 
@@ -81,7 +84,9 @@ resource "aws_iam_role_policy" "this" {
   policy = jsonencode({
     Version = "2012-10-17"
     Statement = concat(
-      [for sid in concat(local.table_rights[each.key], local.other_rights) : merge({ Sid = sid, Effect = "Allow" }, local.statements[sid])],
+      [for sid in concat(local.table_rights[each.key], local.other_rights) : merge({ Sid = sid, Effect = "Allow" }, local.statements[sid])
+      if sid != "ReadSecrets" || each.key != "changes"],
+      [for sid in local.change_rights : merge({ Sid = sid, Effect = "Allow" }, local.change_statements[sid]) if each.key == "changes"],
       [for sid in local.kek_rights[each.key] : merge({ Sid = sid, Effect = "Allow" }, local.statements[sid]) if length(var.kek_kms_key_arns) > 0],
       [for sid, statement in local.page_statements : merge({ Sid = sid }, statement) if each.key == "ui"],
       [{
@@ -105,9 +110,9 @@ resource "aws_lambda_function" "this" {
   handler                        = "bootstrap"
   architectures                  = [var.architecture]
   memory_size                    = var.memory_size
-  reserved_concurrent_executions = lookup(var.concurrency, each.key == "ui" ? "write" : each.key, -1)
-  # Below the 29 seconds that API Gateway waits, so that the client gets the function's own answer.
-  timeout = 25
+  reserved_concurrent_executions = lookup(var.concurrency, each.key == "read" ? "read" : "write", -1)
+  # Below the 29 seconds that API Gateway waits, so that the client gets the function's own answer. A receiver of changes may be slow.
+  timeout = each.key == "changes" ? 120 : 25
 
   # Lambda filters its own lines only in the JSON format. `log_level` has filtered those of the function already.
   logging_config {
@@ -120,13 +125,14 @@ resource "aws_lambda_function" "this" {
     variables = merge(
       { for name, value in local.environment : name => value if value != "" },
       { for name, value in local.page_environment : name => value if value != "" && each.key == "ui" },
+      { for name, value in local.change_environment : name => value if value != "" && each.key == "changes" },
       each.key == "write" && local.notes_key_use ? { REGISTRAR_FRONTS = "rest-api,key-use-log" } : {},
     )
   }
 }
 
 resource "aws_lambda_permission" "api" {
-  for_each      = local.functions
+  for_each      = local.behind_api
   action        = "lambda:InvokeFunction"
   function_name = aws_lambda_function.this[each.key].function_name
   principal     = "apigateway.amazonaws.com"

@@ -26,6 +26,8 @@ resource "aws_dynamodb_table" "this" {
   hash_key                    = "pk"
   range_key                   = "sk"
   deletion_protection_enabled = true
+  stream_enabled              = var.changes
+  stream_view_type            = var.changes ? "KEYS_ONLY" : null
 
   attribute {
     name = "pk"
@@ -35,7 +37,7 @@ resource "aws_dynamodb_table" "this" {
     name = "sk"
     type = "S"
   }
-  # Only audit events have the attribute.
+  # Only audit events and the changes of the feed have the attribute.
   ttl {
     attribute_name = "expires"
     enabled        = true

@@ -37,7 +37,7 @@ variable "memory_size" {
 }
 
 variable "concurrency" {
-  description = "Reserved concurrency, such as { write = 0 }, which stops that function. The pages reserve the value of write once more."
+  description = "Reserved concurrency, such as { write = 0 }, which stops that function. The pages and the function of changes each reserve the value of write once more."
   type        = map(number)
   default     = {}
   validation {
@@ -220,6 +220,64 @@ variable "kek_kms_key_arns" {
     condition     = alltrue([for arn in var.kek_kms_key_arns : can(regex("^arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+$", arn)) && arn != var.kms_key_arn])
     error_message = "kek_kms_key_arns are ARNs of keys, without aliases and wildcards, and without kms_key_arn."
   }
+}
+
+variable "changes" {
+  description = "Turns the feed of changes on, and adds the function on the table's stream that delivers it: docs/guides/changes.md."
+  type        = bool
+  default     = false
+  validation {
+    condition     = var.changes ? (var.existing_table == "") == (var.stream_arn == "") : var.event_bus == "" && var.webhooks_secret == ""
+    error_message = "event_bus and webhooks_secret need changes = true. That needs stream_arn exactly if existing_table is set."
+  }
+}
+
+variable "changes_days" {
+  description = "Days the feed keeps a change."
+  type        = number
+  default     = 30
+  validation {
+    condition     = var.changes_days >= 1 && var.changes_days <= 36500
+    error_message = "Give 1 to 36500 days."
+  }
+}
+
+variable "changes_source" {
+  description = "The source that each change names, such as the public URL of the registry."
+  type        = string
+  default     = "registrar"
+}
+
+variable "event_bus" {
+  description = "Name of a bus of EventBridge that gets each change, such as default. Empty for none."
+  type        = string
+  default     = ""
+  validation {
+    condition     = can(regex("^[A-Za-z0-9_./-]*$", var.event_bus))
+    error_message = "Give the name of one bus, not its ARN."
+  }
+}
+
+variable "webhooks_secret" {
+  description = "ARN of a secret with the JSON list of webhooks. Empty for none."
+  type        = string
+  default     = ""
+  validation {
+    condition     = can(regex("^(arn:[^*?]+)?$", var.webhooks_secret))
+    error_message = "Give the ARN of a secret, without wildcards."
+  }
+}
+
+variable "stream_arn" {
+  description = "With changes = true, the stream of an existing_table. It may have any view type."
+  type        = string
+  default     = ""
+}
+
+variable "alarm_topic_arn" {
+  description = "SNS topic for the alarm of the function of changes. If empty, there is no alarm."
+  type        = string
+  default     = ""
 }
 
 variable "existing_table" {

@@ -3,8 +3,8 @@ import functools
 import json
 import re
 
-from deploy.stack import (APIS, CERTIFICATE, KEYS, OWN_AUTHORIZER, POOL, SECRET, TOPIC, TRUST_STORE, UI, VARIANTS, Refused, Stack, on, same,
-                          transformed)
+from deploy.stack import (APIS, CERTIFICATE, KEYS, OWN_AUTHORIZER, POOL, SECRET, STREAM, TOPIC, TRUST_STORE, UI, VARIANTS, Refused, Stack, on,
+                          same, transformed)
 
 # Another value for each parameter without `AllowedValues`. A new parameter fails the tests until it is here.
 OTHER = {
@@ -17,10 +17,13 @@ OTHER = {
     "Grants": '{"*":["viewer"]}', "Issuers": "[]", "SecretArns": SECRET, "AccessCacheSeconds": 5, "AuditDays": 0, "AuditLogGroup": "audit",
     "KekKmsKeyArns": KEYS["KmsKeyArn"] + "3", "UiUrl": "https://a.example/ui", "UiDashboardUrl": "https://b.example/",
     "MaxStalenessSeconds": 5, "TableName": "restored", "MaxReadUnits": 900, "MaxWriteUnits": 50,
+    "ChangesDays": 7, "ChangesSource": "https://a.example", "EventBus": "orders", "WebhooksSecret": SECRET, "StreamArn": STREAM + "1",
 }
 # What a parameter needs beside it.
 BESIDE = {"UserPoolArn": POOL, "UserPoolScopes": POOL, "AuthorizerArn": OWN_AUTHORIZER, "StageName": OWN_AUTHORIZER,
           "CertificateRules": {"TrustStoreArn": TRUST_STORE}, "TableName": {"ExistingTable": "", "TableName": "schemas"}}
+BESIDE |= dict.fromkeys(("ChangesDays", "EventBus", "WebhooksSecret"), {"Changes": "true"})
+BESIDE["StreamArn"] = {"Changes": "true", "ExistingTable": "schemas", "StreamArn": STREAM}
 
 
 @functools.cache
@@ -31,12 +34,14 @@ def updates(variant):
     pairs = {"no parameter": (first, Stack(variant, **KEYS, **UI))}
     for name, declared in first.transformed["Parameters"].items():
         given = KEYS | UI | BESIDE.get(name, {})
-        before = Stack(variant, **given) if name in BESIDE else first
-        other = next(value for value in declared.get("AllowedValues") or [OTHER[name]] if str(value) != before.values[name])
         try:
+            before = Stack(variant, **given) if name in BESIDE else first
+            other = next(value for value in declared.get("AllowedValues") or [OTHER[name]] if str(value) != before.values[name])
             pairs[name] = before, Stack(variant, **given | {name: other})
         except Refused:
-            assert (variant, name) in {("private", "AllowedCidrs"), ("replica", "ReplicaRegion"), ("replica", "AuditLogGroup"),
+            is_of_feed = name == "Changes" or "Changes" in given
+            assert (variant == "replica" and is_of_feed) or (variant, name) in {
+                                       ("private", "AllowedCidrs"), ("replica", "ReplicaRegion"), ("replica", "AuditLogGroup"),
                                        ("replica", "MaxReadUnits"), ("replica", "MaxWriteUnits")}, name
     return pairs
 

@@ -23,6 +23,7 @@ KEK_KEYS = ["arn:aws:kms:us-east-1:111122223333:key/orders", "arn:aws:kms:eu-wes
 CERTIFICATE = "arn:aws:acm:us-east-1:111122223333:certificate/c"
 TRUST_STORE = "arn:aws:elasticloadbalancing:us-east-1:111122223333:truststore/clients/1"
 SECRET = "arn:aws:secretsmanager:us-east-1:111122223333:secret:issuer-AbCdEf"
+STREAM = "arn:aws:dynamodb:us-east-1:111122223333:table/schemas/stream/2026-01-01T00:00:00.000"
 POOL = {"Access": "authorizer", "UserPoolArn": "arn:aws:cognito-idp:us-east-1:111122223333:userpool/us-east-1_a"}
 OWN_AUTHORIZER = {"Access": "authorizer", "AuthorizerArn": "arn:aws:lambda:us-east-1:111122223333:function:judge"}
 # The environments of samconfig.toml, with their template and the parameters that make the variant.

@@ -18,6 +18,12 @@ mock_provider "aws" {
   mock_resource "aws_secretsmanager_secret" {
     defaults = { arn = "arn:aws:secretsmanager:us-east-1:111122223333:secret:generated" }
   }
+  mock_resource "aws_sqs_queue" {
+    defaults = { arn = "arn:aws:sqs:us-east-1:111122223333:changes" }
+  }
+  mock_resource "aws_cloudwatch_event_rule" {
+    defaults = { arn = "arn:aws:events:us-east-1:111122223333:rule/changes" }
+  }
   mock_resource "aws_api_gateway_rest_api" {
     defaults = { execution_arn = "arn:aws:execute-api:us-east-1:111122223333:api" }
   }
@@ -36,4 +42,9 @@ override_resource {
 override_resource {
   target = aws_lambda_function.this["ui"]
   values = { arn = "arn:aws:lambda:us-east-1:111122223333:function:ui", invoke_arn = "<UiFunction>" }
+}
+
+override_resource {
+  target = aws_lambda_function.this["changes"]
+  values = { arn = "arn:aws:lambda:us-east-1:111122223333:function:changes" }
 }

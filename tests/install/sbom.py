@@ -11,7 +11,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.checks import Checks
 from serve.paths import ROOT
 
-PROGRAMS = ["registrar", "registrar-codec", "registrar-read", "registrar-ui", "registrar-write"]
+PROGRAMS = ["registrar", "registrar-changes", "registrar-codec", "registrar-read", "registrar-ui", "registrar-write"]
 
 
 def main():

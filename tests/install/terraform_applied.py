@@ -14,7 +14,7 @@ from pathlib import Path
 
 os.environ["AWS_DEFAULT_REGION"] = "us-east-1"
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from deploy.stack import KEK_KEYS, KEYS, SECRET, Stack
+from deploy.stack import KEK_KEYS, KEYS, SECRET, STREAM, TOPIC, Stack
 from install import terraform_fence, terraform_ui_key
 from install.terraform_parsed import as_parameter, environment_of, parameter_name, routes_of, statements_of
 from serve.checks import Checks
@@ -24,12 +24,15 @@ CODE = {"code_bucket": "bucket", "code_key_prefix": "v1/", "existing_table": "sc
 UI_KEY = SECRET + "-pages"
 # As in mocks.tftest.hcl.
 GENERATED_UI_KEY = "arn:aws:secretsmanager:us-east-1:111122223333:secret:generated"
+QUEUE = "arn:aws:sqs:us-east-1:111122223333:changes"
 RUNS = {
     "default": {},
     "private_iam": {"access": "iam", "vpc_endpoint_ids": ["vpce-0a", "vpce-0b"], "throttling_rate": 7},
     "secrets": {"allowed_cidrs": ["203.0.113.0/24", "10.0.0.0/8"], "secret_arns": [SECRET], "issuers": "[]", "anonymous_read": True,
                 "kms_data_keys": KEYS["KmsDataKeys"], "kms_key_arn": KEYS["KmsKeyArn"], "kek_kms_key_arns": KEK_KEYS},
     "pages": {"ui": True, "ui_dashboard_url": "https://b.example/#c", "kek_kms_key_arns": KEK_KEYS},
+    "changes": {"changes": True, "stream_arn": STREAM, "event_bus": "orders", "webhooks_secret": SECRET, "secret_arns": [SECRET + "2"],
+                "alarm_topic_arn": TOPIC},
     "pages_iam": {"ui": True, "ui_key_arn": UI_KEY, "ui_url": "https://a.example/ui", "access": "iam", "issuers": "[]"},
 }
 REFUSED = {"allowed_cidrs": [], "access": "open", "secret_arns": ["*"], "existing_table": "*", "ui_url": "http://a/ui",
@@ -62,6 +65,8 @@ def applied(folder):
     """Returns the state after each run."""
     blocks = [Path(__file__).with_name("mocks.tftest.hcl").read_text(),
               run_block("own_table", {"existing_table": ""}, "command = plan"),
+              run_block("own_stream", {"existing_table": "", "changes": True}, "command = plan"),
+              run_block("no_stream", {"changes": True}, "command = plan", "expect_failures = [var.changes]"),
               run_block("refused", REFUSED, "command = plan", "expect_failures = [var.%s]" % ", var.".join(REFUSED)),
               *(run_block(*run, "command = plan", "expect_failures = [var.ui_key_arn]") for run in REFUSED_UI_KEYS.items()),
               run_block("capped", {"existing_table": "", "max_units": {"write": 50}}, "command = plan", CAPPED),
@@ -79,8 +84,9 @@ def compare(run, state):
         checks.equal(got, want, "%s: %s" % (run, what))
 
     def with_ui_key(part):
-        """Puts the module's secret in the place of the template's."""
-        return json.loads(json.dumps(part).replace("<UiKey>", RUNS[run].get("ui_key_arn", GENERATED_UI_KEY)))
+        """Puts the module's secret and queue in the place of the template's."""
+        text = json.dumps(part).replace("<UiKey>", RUNS[run].get("ui_key_arn", GENERATED_UI_KEY))
+        return json.loads(text.replace("<ChangesQueue.Arn>", QUEUE))
 
     made = {resource["address"]: resource["values"] for resource in state["root_module"]["resources"]}
     stack = Stack("default", **{parameter_name(key): as_parameter(value) for key, value in (CODE | RUNS[run]).items()})
@@ -99,9 +105,17 @@ def compare(run, state):
     for key in (name.removesuffix("Function").lower() for name in stack.all("Function")):
         variables = with_ui_key(environment_of(stack, key.title() + "Function"))
         equal(made['aws_lambda_function.this["%s"]' % key]["environment"][0]["variables"], variables, "environment of " + key)
+        equal(made[f'aws_lambda_function.this["{key}"]']["timeout"], stack.behind(f"<{key.title()}Function>")["Timeout"], "timeout of " + key)
         rights = {one["Sid"]: one for one in json.loads(made['aws_iam_role_policy.this["%s"]' % key]["policy"])["Statement"]}
         equal(rights.pop("WriteOwnLog")["Resource"], made['aws_cloudwatch_log_group.this["%s"]' % key]["arn"] + ":*", "log of " + key)
         equal(rights, with_ui_key(statements_of(stack, key)), "rights of " + key)
+    for theirs in stack.all("EventSourceMapping").values():
+        ours = made["aws_lambda_event_source_mapping.changes[0]"]
+        for name in ("event_source_arn", "starting_position", "batch_size", "maximum_retry_attempts", "function_response_types"):
+            equal(ours[name], theirs[parameter_name(name)], name)
+        patterns = ours["filter_criteria"][0]["filter"][0]["pattern"], theirs["FilterCriteria"]["Filters"][0]["Pattern"]
+        equal(*map(json.loads, patterns), "filter")
+        equal(made["aws_cloudwatch_metric_alarm.changes[0]"]["alarm_actions"], stack.all("Alarm")["ChangesAlarm"]["AlarmActions"], "alarm")
 
 
 if __name__ == "__main__":
