@@ -21,6 +21,9 @@ use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
 
+/// The body of a request is copied to look its answer up, so a longer one takes the usual way.
+const LONGEST_BODY: usize = 256 << 10;
+
 /// Which answers a service keeps. By default none.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct KeptOptions {
@@ -57,14 +60,19 @@ pub(crate) struct KeptAnswers {
     small: ByteCache<Box<[u8]>, Arc<KeptAnswer>>,
     /// Lists and large schemas, each of which would push out many small answers.
     large: ByteCache<Box<[u8]>, Arc<KeptAnswer>>,
+    /// The most bytes of a response's body.
+    longest: usize,
 }
 
 impl KeptAnswers {
     /// `None` if nothing is kept. The items of a transaction reach a replica one by one, and at any time.
     pub(crate) fn new(options: &HttpOptions) -> Option<Self> {
         let bytes = options.kept.bytes;
-        (bytes > 0 && !options.replica)
-            .then(|| Self { small: ByteCache::new(bytes - bytes / 4), large: ByteCache::of_large_values(bytes / 4) })
+        (bytes > 0 && !options.replica).then(|| Self {
+            small: ByteCache::new(bytes - bytes / 4),
+            large: ByteCache::of_large_values(bytes / 4),
+            longest: bytes / 12,
+        })
     }
 
     fn get(&self, question: &[u8]) -> Option<Arc<KeptAnswer>> {
@@ -129,7 +137,8 @@ impl HttpService {
     ) -> Result<Reply, Failure> {
         let route = routed.route;
         // The web UI shows its visitors their own changes, whatever the bound on staleness.
-        let is_keepable = route.is_keepable && parts.extensions.get::<Visitor>().is_none();
+        let is_keepable =
+            route.is_keepable && body.len() <= LONGEST_BODY && parts.extensions.get::<Visitor>().is_none();
         let answers = self.shared.kept.as_ref().filter(|_| is_keepable);
         let Some((answers, question)) = answers.and_then(|answers| Some((answers, question(parts, body)?))) else {
             return self.run(routed, parts, body, registry, caller).await;
@@ -149,6 +158,7 @@ impl HttpService {
         // A copy, because the header shares the buffer of its connection.
         let accept = accepted.next().and_then(|accept| HeaderValue::from_bytes(accept.as_bytes()).ok());
         if accepted.next().is_none()
+            && reply.len() <= answers.longest
             && let Some((grounds, replay)) = registry.grounds()
             && let Some(reply) = reply.for_keeping()
         {

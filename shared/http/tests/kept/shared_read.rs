@@ -25,18 +25,19 @@ async fn patient(table: TestTable) -> Scene {
     Scene::over(table.registry(runtime).await, clock, options()).await
 }
 
-async fn sixty_four_clients_make_a_call_for_at_most_every_tenth_request(table: TestTable) {
+async fn requests_that_arrive_during_a_read_share_the_next(table: TestTable) {
     let scene = patient(table).await;
     let right = [scene.warm(BY_ID).await, scene.warm(LATEST).await];
     scene.at.meter.take();
-    let client = async |number: usize| {
-        for _ in 0..10 {
-            assert_eq!(scene.ask([BY_ID, LATEST][number % 2]).await.body(), right[number % 2].body());
-        }
-    };
-    join_all((0..64).map(client)).await;
-    let calls = scene.at.meter.take().total_calls();
-    assert!((10..=64).contains(&calls), "{calls} calls");
+    scene.at.faults.reset();
+    let stop = scene.at.faults.stop_at_call(1, Point::Before);
+    let mut requests: Vec<_> = (0..64).map(|number| Box::pin(scene.ask([BY_ID, LATEST][number % 2]))).collect();
+    assert!(requests.iter_mut().all(|request| request.now_or_never().is_none()));
+    stop.release();
+    for (answer, right) in join_all(requests).await.iter().zip(right.iter().cycle()) {
+        assert_eq!(answer.body(), right.body());
+    }
+    assert_eq!(scene.at.meter.take().total_calls(), 2);
 }
 
 async fn a_request_does_not_share_a_read_that_began_before_it(table: TestTable) {
@@ -71,7 +72,7 @@ async fn a_read_that_never_ends_or_is_given_up_holds_up_no_other(table: TestTabl
 }
 
 registrar_harness::over_every_table!(
-    sixty_four_clients_make_a_call_for_at_most_every_tenth_request,
+    requests_that_arrive_during_a_read_share_the_next,
     a_request_does_not_share_a_read_that_began_before_it,
     a_read_that_never_ends_or_is_given_up_holds_up_no_other
 );

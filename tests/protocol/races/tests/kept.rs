@@ -33,7 +33,7 @@ fn an_answer_is_stale_without_the_raise_of_a_change() {
 fn an_answer_is_stale_without_each_rule() {
     for (rule, name) in [
         (KeepRule::EpochSettled, "delete a version"),
-        (KeepRule::HeadSettled, "import a content again"),
+        (KeepRule::HeadSettled, "register a content under another number"),
         (KeepRule::HeadUnchanged, "register"),
         (KeepRule::ReadAfterArrival, "delete a version"),
     ] {

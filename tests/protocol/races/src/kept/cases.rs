@@ -93,6 +93,12 @@ pub static CASES: &[Case] = &[
         LOOKUP,
     ),
     other(
+        "register a content under another number",
+        &[r#"POST /subjects/s/versions {"schema":"\"double\"","version":3}"#],
+        r#"POST /subjects/s/versions {"schema":"\"double\"","version":4}"#,
+        r#"POST /subjects/s {"schema":"\"double\""}"#,
+    ),
+    other(
         "register the target of a reference to the latest version",
         &[RECORD],
         r#"POST /subjects/r/versions {"schema":"{\"type\":\"record\",\"name\":\"Q\",\"aliases\":[\"R\"],\"fields\":[]}"}"#,
