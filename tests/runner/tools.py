@@ -86,11 +86,11 @@ def arm64() -> None:
         run("rustup", "target", "add", target)
 
 
-def terraform() -> None:
+def conda(name: str, packages: list[str]) -> None:
     require("micromamba")
-    folder = TARGET / "terraform"
+    folder = TARGET / name
     create = ["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge", "--prefix"]
-    once(folder, " ".join(TERRAFORM), partial(run, *create, folder, *TERRAFORM))
+    once(folder, " ".join(packages), partial(run, *create, folder, *packages))
 
 
 def jars(name: str) -> None:
@@ -131,13 +131,14 @@ TOOLS: dict[str, Callable[[], None]] = {
     "chromium": partial(debian, "chromium", "fonts-inter", "fonts-dejavu-core"),
     "curl": partial(debian, "curl"),
     "kcat": partial(debian, "kcat"),
+    "helm": partial(conda, "helm", ["kubernetes-helm=4.2.0"]),
     "shellcheck": partial(debian, "shellcheck"),
     "valgrind": partial(debian, "valgrind"),
     **{f"java-{name}": partial(jars, name) for name in ("client", "broker", "flink")},
     "go": partial(require, "go"),
     "go-client": go_client,
     "rust-client": rust_client,
-    "terraform": terraform,
+    "terraform": partial(conda, "terraform", TERRAFORM),
 }
 
 

@@ -1,0 +1,67 @@
+{{- if and (gt (int .Values.replicas) 1) (not .Values.table.name) }}
+{{- fail "Only one server can use a volume. Set table.name for more replicas." }}
+{{- end }}
+{{- if and (eq .Values.auth.access "keys") (not (or .Values.auth.usersSecret .Values.auth.issuers .Values.table.name .Values.volume.existingClaim)) }}
+{{- fail "Nobody could sign in to a new volume. Set auth.usersSecret or auth.issuers, or auth.access=anonymous for an open registry." }}
+{{- end }}
+{{- /* Each secret, by the folder below /etc/registrar in which it appears. */}}
+{{- $secrets := dict }}
+{{- with .Values.auth.usersSecret }}{{ $_ := set $secrets "users" . }}{{ end }}
+{{- with .Values.tls.secret }}{{ $_ := set $secrets "tls" . }}{{ end }}
+{{- range .Values.secrets }}{{ $_ := set $secrets (printf "secrets/%s" .) . }}{{ end }}
+{{- $get := printf "port: http, scheme: %s" (include "registrar.scheme" . | upper) }}
+{{- $base := .Values.settings.REGISTRAR_BASE_PATH | default "" | trimSuffix "/" }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ include "registrar.name" . }}
+  labels: {{- include "registrar.server" . | nindent 4 }}
+spec:
+  replicas: {{ int .Values.replicas }}
+  # One process at a time may use a data folder.
+  strategy: { type: {{ empty .Values.table.name | ternary "Recreate" "RollingUpdate" }} }
+  selector:
+    matchLabels: {{- include "registrar.server" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "registrar.server" . | nindent 8 }}
+      annotations: {{ toJson .Values.podAnnotations }}
+    spec:
+      {{- include "registrar.pod" . | nindent 6 }}
+      serviceAccountName: {{ include "registrar.name" . }}
+      affinity: {{ toJson .Values.affinity }}
+      containers:
+        - name: registrar
+          {{- include "registrar.container" . | nindent 10 }}
+          args: [serve]
+          env: {{- include "registrar.settings" . | trim | nindent 12 }}
+          ports:
+            - { name: http, containerPort: 8081 }
+            {{- if .Values.metrics.enabled }}
+            - { name: metrics, containerPort: 9090 }
+            {{- end }}
+          startupProbe:
+            httpGet: { path: {{ printf "%s/live" $base | quote }}, {{ $get }} }
+            periodSeconds: 2
+            failureThreshold: {{ div .Values.probes.startupSeconds 2 }}
+          livenessProbe:
+            httpGet: { path: {{ printf "%s/live" $base | quote }}, {{ $get }} }
+            timeoutSeconds: {{ int .Values.probes.timeoutSeconds }}
+          readinessProbe:
+            httpGet: { path: {{ printf "%s/ready" $base | quote }}, {{ $get }} }
+            timeoutSeconds: {{ int .Values.probes.timeoutSeconds }}
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/registrar }
+            {{- range $index, $folder := keys $secrets | sortAlpha }}
+            - { name: secret-{{ $index }}, mountPath: /etc/registrar/{{ $folder }}, readOnly: true }
+            {{- end }}
+      volumes:
+        {{- if .Values.table.name }}
+        - { name: data, emptyDir: {} }
+        {{- else }}
+        - { name: data, persistentVolumeClaim: { claimName: {{ .Values.volume.existingClaim | default (include "registrar.name" .) | quote }} } }
+        {{- end }}
+        # 288 is the mode 0440. `serve` refuses a secret that other users may read.
+        {{- range $index, $folder := keys $secrets | sortAlpha }}
+        - { name: secret-{{ $index }}, secret: { secretName: {{ get $secrets $folder | quote }}, defaultMode: 288 } }
+        {{- end }}

@@ -1,0 +1,52 @@
+{{- $levels := .Values.compatibility }}
+{{- if $levels.subjects }}
+{{- if and (eq .Values.auth.access "keys") (not $levels.credentialsSecret) }}
+{{- fail "compatibility.subjects needs compatibility.credentialsSecret, unless the registry is open." }}
+{{- end }}
+{{- if and $levels.privateCa (not .Values.tls.secret) }}{{ fail "compatibility.privateCa needs tls.secret." }}{{ end }}
+{{- $host := $levels.host | default (include "registrar.name" .) }}
+{{- $url := printf "%s://%s:%d%s" (include "registrar.scheme" .) $host (int .Values.service.port) (.Values.settings.REGISTRAR_BASE_PATH | default "") }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "registrar.name" . }}-levels
+  labels: {{- include "registrar.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: post-install,post-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  template:
+    metadata:
+      labels:
+        {{- include "registrar.labels" . | nindent 8 }}
+        app.kubernetes.io/component: levels
+    spec:
+      {{- include "registrar.pod" . | nindent 6 }}
+      restartPolicy: OnFailure
+      # The image has no shell, so each subject has a container. Those of this list run one after the other.
+      initContainers:
+        {{- range $index, $subject := keys $levels.subjects | sortAlpha }}
+        - name: level-{{ $index }}
+          {{- include "registrar.container" $ | nindent 10 }}
+          args: [config, --retries, "10", --level, {{ get $levels.subjects $subject }}, "--", {{ include "registrar.literal" $subject }}]
+          env:
+            - { name: SCHEMA_REGISTRY_URL, value: {{ quote $url }} }
+            {{- with $levels.credentialsSecret }}
+            - { name: REGISTRAR_API_KEY, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: api-key, optional: true } } }
+            - { name: SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: basic-auth, optional: true } } }
+            {{- end }}
+            {{- if $levels.privateCa }}
+            - { name: REGISTRAR_CA_FILE, value: /etc/registrar/ca/ca.crt }
+          volumeMounts:
+            - { name: ca, mountPath: /etc/registrar/ca, readOnly: true }
+            {{- end }}
+        {{- end }}
+      containers:
+        - name: done
+          {{- include "registrar.container" . | nindent 10 }}
+          args: [--version]
+      {{- if $levels.privateCa }}
+      volumes:
+        - { name: ca, secret: { secretName: {{ quote .Values.tls.secret }}, items: [{ key: ca.crt, path: ca.crt }] } }
+      {{- end }}
+{{- end }}
