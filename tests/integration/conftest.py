@@ -39,10 +39,11 @@ def serve():
 
 @pytest.fixture
 def registrar(tmp_path):
-    """Runs a command in the test's own folder, which is also its home, and returns the finished process."""
+    """Runs a command in the test's own folder, which is also its home, and returns the finished process. `None` unsets a variable."""
 
     def run(*words, env=None, input=""):
         environment = clean_env(MADE_UP_AWS | {"HOME": str(tmp_path)} | (env or {}))
+        environment = {name: value for name, value in environment.items() if value is not None}
         command = [os.path.abspath(binary()), *map(str, words)]
         return subprocess.run(command, cwd=tmp_path, env=environment, input=input, capture_output=True, text=True, timeout=300)
 

@@ -1,0 +1,115 @@
+"""`--table` with the profiles and endpoint settings of the AWS command line. Every endpoint is a server of this test."""
+import hashlib
+import http.client
+import http.server
+import json
+import re
+import threading
+import time
+from urllib.parse import urlsplit
+
+import pytest
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+
+ACCOUNT = "111122223333"
+LATER = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86_400))
+
+
+@pytest.fixture
+def aws(dynamodb):
+    """The portal of IAM Identity Center, and DynamoDB behind a front that notes the key and the region of each signature."""
+    signatures = set()
+
+    class Aws(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            is_known = self.path.startswith("/federation/credentials") and self.headers["x-amz-sso_bearer_token"] == "made-up"
+            role = {"accessKeyId": "FROMSSO", "secretAccessKey": "test", "sessionToken": "test", "expiration": int(time.time() + 3600) * 1000}
+            self.reply(200 if is_known else 401, json.dumps({"roleCredentials": role}).encode())
+
+        def do_POST(self):
+            signatures.add(re.search(r"Credential=(\w+)/\d+/([\w-]+)/dynamodb/", self.headers["Authorization"]).groups())
+            connection = http.client.HTTPConnection(urlsplit(dynamodb).netloc)
+            connection.request("POST", "/", self.rfile.read(int(self.headers["Content-Length"])), dict(self.headers))
+            response = connection.getresponse()
+            self.reply(response.status, response.read())
+            connection.close()
+
+        def reply(self, status, body):
+            self.send_response(status)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+        def log_message(self, *_):
+            pass
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Aws) as server:
+        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+        yield f"http://127.0.0.1:{server.server_port}", signatures
+        server.shutdown()
+
+
+@pytest.fixture
+def first_key(registrar, serve, dynamodb, tmp_path, request):
+    """Makes a key in a new table with only the given profile, and returns the finished command."""
+
+    def run(profile, region="eu-west-1", flags=(), **env):
+        table = re.sub(r"\W", "-", request.node.name)
+        serve("--table", table, "--create-table", "--endpoint", dynamodb, "--region", region).stop()
+        (tmp_path / ".aws").mkdir(exist_ok=True)
+        (tmp_path / ".aws/config").write_text("[profile work]\n" + profile)
+        unset = dict.fromkeys(["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_REGION"])
+        done = registrar("keys", "create", "--table", table, "--principal", "admin", *flags, env=unset | {"AWS_PROFILE": "work"} | env)
+        assert done.returncode == 0 and done.stdout.startswith("rk_"), done
+        return done
+
+    return run
+
+
+def cache(folder, name, token):
+    folder.mkdir(parents=True)
+    (folder / f"{name}.json").write_text(json.dumps(token))
+
+
+def test_sso(aws, first_key, tmp_path):
+    start = "https://example.invalid/start"
+    token = {"startUrl": start, "region": "eu-west-1", "accessToken": "made-up", "expiresAt": LATER}
+    cache(tmp_path / ".aws/sso/cache", hashlib.sha1(b"corp").hexdigest(), token)
+    first_key(f"region = eu-west-1\nsso_session = corp\nsso_account_id = {ACCOUNT}\nsso_role_name = Admin\n"
+              f"[sso-session corp]\nsso_start_url = {start}\nsso_region = eu-west-1\n",
+              AWS_ENDPOINT_URL=aws[0], AWS_ENDPOINT_URL_SSO=aws[0])
+    assert aws[1] == {("FROMSSO", "eu-west-1")}
+
+
+def test_aws_login(aws, first_key, tmp_path):
+    session = f"arn:aws:iam::{ACCOUNT}:user/admin"
+    key = ec.generate_private_key(ec.SECP256R1()).private_bytes(
+        serialization.Encoding.PEM, serialization.PrivateFormat.TraditionalOpenSSL, serialization.NoEncryption())
+    credentials = {"accessKeyId": "FROMLOGIN", "secretAccessKey": "test", "sessionToken": "test", "accountId": ACCOUNT, "expiresAt": LATER}
+    token = {"accessToken": credentials, "tokenType": "aws_sigv4", "refreshToken": "test", "idToken": "test", "clientId": "test",
+             "dpopKey": key.decode()}
+    cache(tmp_path / ".aws/login/cache", hashlib.sha256(session.encode()).hexdigest(), token)
+    first_key(f"region = eu-west-1\nlogin_session = {session}\n", AWS_ENDPOINT_URL=aws[0])
+    assert aws[1] == {("FROMLOGIN", "eu-west-1")}
+
+
+def test_credential_process_and_the_endpoint_of_a_profile(aws, first_key, tmp_path):
+    (tmp_path / "credentials.json").write_text(json.dumps({"Version": 1, "AccessKeyId": "FROMPROCESS", "SecretAccessKey": "test"}))
+    done = first_key(f"region = eu-west-1\ncredential_process = cat {tmp_path}/credentials.json\nservices = local\n"
+                     f"endpoint_url = http://127.0.0.1:1\n[services local]\ndynamodb =\n  endpoint_url = {aws[0]}\n")
+    assert aws[1] == {("FROMPROCESS", "eu-west-1")} and "us-east-1" not in done.stderr
+
+
+STATIC = "aws_access_key_id = STATIC\naws_secret_access_key = test\n"
+
+
+def test_the_endpoint_of_the_service_wins_and_a_missing_region_warns(aws, first_key):
+    done = first_key(STATIC, "us-east-1", AWS_ENDPOINT_URL="http://127.0.0.1:1", AWS_ENDPOINT_URL_DYNAMODB=aws[0])
+    assert aws[1] == {("STATIC", "us-east-1")} and "no AWS region is set, so us-east-1 is used" in done.stderr
+
+
+def test_the_flag_wins_over_all_settings(aws, first_key):
+    first_key(STATIC + "region = eu-west-1\n", flags=["--endpoint", aws[0]], AWS_ENDPOINT_URL_DYNAMODB="http://127.0.0.1:1",
+              AWS_USE_FIPS_ENDPOINT="true", AWS_USE_DUALSTACK_ENDPOINT="true")
+    assert aws[1] == {("STATIC", "eu-west-1")}
