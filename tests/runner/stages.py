@@ -9,6 +9,7 @@ LINT = "python3 tests/runner/lint.py"
 PYTEST = "python -m pytest -q -rfEs -p no:cacheprovider"
 TEMPLATES = ["template.yaml", "infra/load-balancer.yaml", "infra/function-url.yaml"]
 LIBRARIES = "--locked --quiet -p registrar-formats -p registrar-codecs"
+HELM = "tests/integration/test_helm.py"
 FRONTS = "lambda_rest_api,lambda_function_url,lambda_load_balancer,serve"
 # What most stages need: the program, and tests/.venv, which is the first folder of their PATH.
 PROGRAM = ["python", "release"]
@@ -89,6 +90,8 @@ def compilations() -> list[Stage]:
         Stage("arm64", compiles=True, tools=["arm64"], needs=PROGRAM, long=[
             f"env -u CARGO_LAMBDA_GLOBAL CARGO_TARGET_DIR={target('arm64')} sam build WriteFunction --build-dir {target('sam-arm64')} "
             f"&& python tests/lambda/arm64.py {target('sam-arm64/WriteFunction/bootstrap')}"]),
+        # The default run has the same example as a doctest.
+        Stage("library-example", long=[f"python3 tests/install/library_example.py {target('library-example')}"], compiles=True),
         # From the last commit, with the features and in a folder of its own: the first time, its processor time is that of a clean build.
         Stage("cargo-install", compiles=True, tools=["curl"], long=[
             f"cargo install --locked --force --git {quote(ROOT.as_uri())} registrar --root {target('installed')} "
@@ -98,7 +101,7 @@ def compilations() -> list[Stage]:
 
 def with_program() -> list[Stage]:
     """These drive the release build from outside."""
-    integration = f"{PYTEST} tests/integration"
+    integration = f"{PYTEST} tests/integration --ignore {HELM}"
     transfer = f"{with_packages('glue')} {PYTEST} -s tests/transfer"
     encryption = f"{with_packages('encryption')} python"
     no_cases = f"echo {quote(f'left out: there is no {SHARED}/cases')}; exit {LEFT_OUT}"
@@ -140,6 +143,7 @@ def with_program() -> list[Stage]:
         Stage("disk", ["python tests/serve/durability/disk.py"], needs=PROGRAM),
         Stage("instructions", ["python tests/bench/instructions.py"], tools=["valgrind"], needs=PROGRAM),
         Stage("install", [f"python tests/install/run.py {venv('install', '')}"], tools=["python-install"], needs=PROGRAM),
+        Stage("helm", [f"{PYTEST} {HELM}"], tools=["helm", "python-install"], needs=PROGRAM),
         Stage("image", ["python tests/install/image.py"], needs=PROGRAM),
         Stage("lambda", ["python tests/lambda/watch.py"], needs=[*PROGRAM, "sam"]),
         Stage("emulator", sample=[f"{PYTEST} tests/emulator -m 'not long'"], long=[f"{PYTEST} tests/emulator"],

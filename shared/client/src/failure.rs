@@ -56,6 +56,8 @@ impl fmt::Display for Failure {
     }
 }
 
+impl std::error::Error for Failure {}
+
 /// Returns why a request has no response, with the way out for a certificate that is not accepted.
 pub(crate) fn reason(failure: &NoResponse) -> String {
     match failure.cause {

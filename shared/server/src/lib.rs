@@ -11,6 +11,7 @@ mod configuration;
 mod confluent;
 mod connection;
 mod dynamodb;
+mod hosted;
 mod long_work;
 mod options;
 mod place;
@@ -26,6 +27,7 @@ mod trace;
 mod upgrade;
 
 pub use configuration::{Configuration, Environment, Flags};
+pub use hosted::Hosted;
 pub use options::ServeOptions;
 pub use place::{DataPlace, Opened};
 pub use probe::probe;

@@ -15,7 +15,7 @@ use registrar_http::{ServedPages, parse_key_file, service};
 use registrar_identity::read_key_file;
 use registrar_registry::Registry;
 use registrar_settings::{Values, declared};
-use registrar_store::{Bell, Keyring};
+use registrar_store::Keyring;
 use std::io::Write;
 use std::path::Path;
 use std::sync::Arc;
@@ -93,7 +93,12 @@ pub async fn serve(options: ServeOptions) -> Result<(), String> {
         format!("registrar {} listening on {scheme}://{address}, data {place}{note}", env!("CARGO_PKG_VERSION"));
     // A closed stdout is no reason not to serve.
     let _ = writeln!(std::io::stdout(), "{ready}");
-    accept(listener, acceptor, tls, signals, store.bell()).await;
+    let end = async {
+        signals.wait().await;
+        // Requests that wait for a change would otherwise hold up the end.
+        store.bell().close();
+    };
+    accept(listener, acceptor, tls, end).await;
     background.finish().await;
     Ok(())
 }
@@ -115,7 +120,13 @@ pub fn read_keys(file: &Path) -> Result<Keyring, String> {
     text.and_then(|text| parse_key_file(&text)).map_err(|error| format!("key file {}: {error}", file.display()))
 }
 
-async fn accept(listener: TcpListener, acceptor: Acceptor, tls: Option<Arc<Tls>>, mut signals: Signals, bell: &Bell) {
+pub(crate) async fn accept(
+    listener: TcpListener,
+    acceptor: Acceptor,
+    tls: Option<Arc<Tls>>,
+    end: impl Future<Output = ()>,
+) {
+    let mut end = std::pin::pin!(end);
     let connections = GracefulShutdown::new();
     let mut handshakes = JoinSet::new();
     loop {
@@ -134,11 +145,10 @@ async fn accept(listener: TcpListener, acceptor: Acceptor, tls: Option<Arc<Tls>>
                 Ok(client) => acceptor.connect(client, &connections),
                 Err(error) => tracing::debug!(%error, "a TLS handshake failed"),
             },
-            () = signals.wait() => break,
+            () = &mut end => break,
         }
     }
     drop((listener, handshakes));
-    bell.close();
     if tokio::time::timeout(STOP_TIMEOUT, connections.shutdown()).await.is_err() {
         tracing::warn!("some requests were still running at the end");
     }

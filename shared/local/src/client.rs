@@ -1,0 +1,33 @@
+//! The way of a call into the registry, without a network.
+
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use http::{Request, Response, StatusCode};
+use registrar_access::{AuthMethod, Grant, Principal, Role};
+use registrar_client::InProcess;
+use registrar_http::{HttpService, Peer};
+use tokio::runtime::Handle;
+
+/// The program can write the data, so it is their administrator, also where the URL needs a key.
+pub(crate) struct Owner {
+    pub(crate) service: HttpService,
+    pub(crate) threads: Handle,
+}
+
+impl InProcess for Owner {
+    fn answer(&self, mut request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>> {
+        let mut principal = Principal::new(AuthMethod::Owner, "program");
+        if let Some(principal) = &mut principal {
+            principal.grants.push(Grant::everywhere(Role::Administrator));
+        }
+        request.extensions_mut().insert(Peer { principal, ..Peer::default() });
+        let service = self.service.clone();
+        Box::pin(async move {
+            self.threads.spawn(async move { service.answer(request).await }).await.unwrap_or_else(|error| {
+                let mut failed = Response::new(serde_json::json!({"message": error.to_string()}).to_string().into());
+                *failed.status_mut() = StatusCode::INTERNAL_SERVER_ERROR;
+                failed
+            })
+        })
+    }
+}

@@ -1,0 +1,59 @@
+//! Starting a registry.
+
+use crate::client::Owner;
+use crate::threads::Threads;
+use registrar_client::{Exit, Failure, RegistryClient};
+use registrar_http::ServerSettings;
+use registrar_server::{DataPlace, Hosted};
+use registrar_settings::declared;
+use std::path::Path;
+
+/// A registry that runs until it is dropped.
+pub struct LocalRegistry {
+    client: RegistryClient,
+    hosted: Hosted,
+    threads: Threads,
+}
+
+impl LocalRegistry {
+    /// Starts an empty registry in memory.
+    pub fn in_memory() -> Result<Self, Failure> {
+        Self::with_settings(None, &[])
+    }
+
+    /// Starts a registry over a data folder, which is created if it is missing. `registrar serve` opens the same folders.
+    pub fn in_folder(folder: impl AsRef<Path>) -> Result<Self, Failure> {
+        Self::with_settings(Some(folder.as_ref()), &[])
+    }
+
+    /// Starts a registry in memory or over a folder. Settings have the names of their variables, such as
+    /// `("REGISTRAR_COMPATIBILITY_LEVEL", "FULL")`. Those of the listener, the web UI, monitoring and deliveries have no effect.
+    pub fn with_settings(folder: Option<&Path>, settings: &[(&str, &str)]) -> Result<Self, Failure> {
+        if let Some((name, _)) = settings.iter().find(|(name, _)| declared::by_name(name).is_none()) {
+            return Err(Exit::Usage.because(format!("{name} is no setting; docs/reference/settings.md lists them")));
+        }
+        let lookup =
+            |wanted: &str| settings.iter().rfind(|(name, _)| *name == wanted).map(|(_, value)| (*value).to_owned());
+        let settings =
+            ServerSettings::from_environment(lookup).map_err(|error| Exit::Usage.because(error.to_string()))?;
+        if !settings.http.base_path.to_string().is_empty() {
+            return Err(Exit::Usage.because("REGISTRAR_BASE_PATH cannot be set for a registry inside a program"));
+        }
+        let place = folder.map_or(DataPlace::Memory, |folder| DataPlace::Folder(folder.to_owned()));
+        let threads = Threads::start().map_err(|error| format!("cannot start threads: {error}"))?;
+        let hosted = threads.wait_for(async || Box::pin(Hosted::open(&place, settings)).await)?;
+        let owner = Owner { service: hosted.service.clone(), threads: threads.handle.clone() };
+        Ok(Self { client: RegistryClient::InProcess(Box::new(owner)), hosted, threads })
+    }
+
+    /// Returns the typed client, which needs no network and has every right. [`calls`](crate::calls) has its calls.
+    pub fn client(&self) -> &RegistryClient {
+        &self.client
+    }
+
+    /// Listens on a free port of loopback, and returns the URL for serializers. It needs credentials if the data have API keys.
+    pub fn listen(&self) -> Result<String, Failure> {
+        let address = self.threads.wait_for(async || self.hosted.listen().await);
+        Ok(format!("http://{}", address.map_err(|error| format!("cannot listen on loopback: {error}"))?))
+    }
+}

@@ -1,0 +1,48 @@
+//! The registry inside another program, which owns the process: no signals, log, metrics or work in the background.
+
+use crate::access;
+use crate::connection::Acceptor;
+use crate::long_work::{LongWork, ThreadScheduler};
+use crate::place::DataPlace;
+use crate::serve::{accept, read_keys};
+use registrar_http::{HttpService, ServerSettings, service};
+use registrar_registry::Registry;
+use registrar_settings::declared;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+use tokio::net::TcpListener;
+
+const LOOPBACK: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
+
+/// A registry that is open. Its data stay locked until it is dropped, together with the runtime on which it listens.
+pub struct Hosted {
+    /// What answers requests.
+    pub service: HttpService,
+    acceptor: Acceptor,
+}
+
+impl Hosted {
+    /// Opens the data as `serve` does on loopback. An error is one line.
+    pub async fn open(place: &DataPlace, mut settings: ServerSettings) -> Result<Self, String> {
+        access::check_settings(&settings.http.gate)?;
+        settings.http.gate.check_policy_file()?;
+        settings.http.codecs.built_in = registrar_http_codecs::BUILT_IN;
+        let keys = settings.http.values.get(&declared::REGISTRAR_KEY_FILE).map(|file| read_keys(file.as_ref()));
+        let store = place.open_to_serve(&settings, keys.transpose()?.unwrap_or_default()).await?.store;
+        settings.http.gate.mode = Some(access::mode(&settings.http.gate, &store, LOOPBACK).await?);
+        let registry = Registry::new(store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
+        let long_work =
+            LongWork::new(&settings.http.transport, 0).map_err(|error| format!("cannot start threads: {error}"))?;
+        let service = service(registry, settings.http.clone());
+        service.prepare().await;
+        Ok(Self { acceptor: Acceptor::new(service.clone(), &settings.http, long_work), service })
+    }
+
+    /// Listens on a free port of loopback until the runtime ends.
+    pub async fn listen(&self) -> std::io::Result<SocketAddr> {
+        let listener = TcpListener::bind(LOOPBACK).await?;
+        let address = listener.local_addr()?;
+        tokio::spawn(accept(listener, self.acceptor.clone(), None, std::future::pending()));
+        Ok(address)
+    }
+}
