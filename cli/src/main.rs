@@ -3,6 +3,7 @@
 //! `commands` lists the commands, `failure` the exit statuses.
 
 mod arguments;
+mod checkup;
 mod client;
 mod commands;
 mod failure;
@@ -17,6 +18,7 @@ mod setting_flags;
 mod sources;
 mod verify_items;
 mod version;
+mod views;
 
 use arguments::Arguments;
 use commands::{serve, upgrade};

@@ -95,7 +95,7 @@ def test_helm_lints_it_and_kubernetes_accepts_it(values, tmp_path):
     own = [document for document in rendered(tmp_path, values) if document["kind"] != "ServiceMonitor"]
     (tmp_path / "all.yaml").write_text(yaml.safe_dump_all(own))
     validated = subprocess.run([VALIDATE, "--strict", tmp_path / "all.yaml"], capture_output=True, text=True)
-    assert (validated.returncode, validated.stdout.count("Validated")) == (0, len(own)), validated.stdout + validated.stderr
+    assert (validated.returncode, validated.stdout.count("passed for resource")) == (0, len(own)), validated.stdout + validated.stderr
 
 
 def test_one_server_runs_with_the_rendered_settings(tmp_path, registrar):

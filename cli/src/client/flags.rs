@@ -39,6 +39,11 @@ pub(crate) struct ServerFlags {
 }
 
 impl ServerFlags {
+    /// Takes an address that was given without its flag.
+    pub(crate) fn or_url(self, url: Option<String>) -> Self {
+        Self { url: self.url.or(url), ..self }
+    }
+
     pub(crate) async fn open(&self) -> Result<RegistryClient, Failure> {
         self.destination()?.open().await
     }

@@ -2,6 +2,7 @@
 
 use crate::client::ClientFlags;
 use crate::failure::Failure;
+use crate::flags::values::pair;
 use crate::help::online;
 use crate::output::{Output, date_time, lines, note, plain, table};
 use clap::{Args, Subcommand};
@@ -60,7 +61,7 @@ struct NewKey {
     #[arg(long = "group", value_name = "NAME")]
     groups: Vec<String>,
     /// Attribute that custom policies read as a tag; may be repeated
-    #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = attribute)]
+    #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = pair)]
     attributes: Vec<(String, String)>,
     /// What the key is for
     #[arg(long, value_name = "TEXT")]
@@ -111,10 +112,6 @@ impl NewKey {
 pub(crate) fn checked_id(id: &str) -> Result<&str, &'static str> {
     let is_id = id.len() == 16 && id.bytes().all(|digit| digit.is_ascii_hexdigit());
     is_id.then_some(id).ok_or("the id of a key is the 16 digits after rk_; `registrar keys list` shows it")
-}
-
-fn attribute(text: &str) -> Result<(String, String), &'static str> {
-    text.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned())).ok_or("not NAME=VALUE")
 }
 
 fn seconds(days: u32) -> u64 {

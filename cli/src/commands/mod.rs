@@ -4,6 +4,8 @@
 //! `run(self) -> Result<(), Failure>`. It flattens `client::ServerFlags` if it calls a registry. Then add a variant and an arm here.
 
 mod apply;
+mod associations;
+mod audit;
 mod auth;
 mod backup;
 mod changes;
@@ -12,26 +14,41 @@ mod completions;
 mod config;
 mod contexts;
 mod decode;
+mod deks;
 mod delete;
 mod diff;
+mod doctor;
+mod drafts;
 mod encode;
 mod export;
 mod get;
 mod health;
 mod import;
 mod infer;
+mod info;
 mod inspect;
+mod keks;
 mod keys;
 mod lint;
+mod locate;
 mod lookup;
 mod man;
 mod mode;
+mod policy;
+mod referrers;
 mod register;
+mod rules;
+mod search;
 pub(crate) mod serve;
+mod state;
 mod stats;
 mod subjects;
+mod summary;
 mod table;
+mod tag;
+mod undelete;
 pub(crate) mod upgrade;
+mod validate;
 mod verify;
 mod versions;
 mod watch;
@@ -52,24 +69,50 @@ pub(crate) enum ToolCommand {
     Verify(verify::Verify),
     /// Say whether the registry answers and accepts the credentials
     Health(health::Health),
+    /// Show the version and the deployment of a server
+    Info(info::Info),
+    /// Check a deployment, and name the likely cause of each failure
+    Doctor(doctor::Doctor),
     /// List the subjects
     Subjects(subjects::Subjects),
     /// List the versions of a subject
     Versions(versions::Versions),
-    /// List the contexts
+    /// Show the versions, their states and the settings of a subject
+    Summary(summary::Summary),
+    /// List, describe and delete contexts
     Contexts(contexts::Contexts),
+    /// Find versions by names, documentation, tags and owners
+    Search(search::Search),
     /// Print a schema
     Get(get::Get),
+    /// Find where a schema is registered, by its id, guid or metadata
+    Locate(locate::Locate),
+    /// List the ids of the schemas that refer to a version
+    Referrers(referrers::Referrers),
     /// Register a schema under a subject
     Register(register::Register),
     /// Find the id and version of a schema in a subject
     Lookup(lookup::Lookup),
+    /// Ask a registrar whether it would accept a schema, with all its rules
+    Validate(validate::Validate),
+    /// Create, review and approve drafts
+    Drafts(drafts::Drafts),
+    /// Register a copy of a version with other tags
+    Tag(tag::Tag),
     /// Delete a subject or a version
     Delete(delete::Delete),
+    /// Show a version's state, or deprecate, disable or enable it
+    State(state::State),
+    /// Make a soft-deleted version live again
+    Undelete(undelete::Undelete),
     /// Show or change the compatibility level and other settings
     Config(config::Config),
     /// Show or change the mode
     Mode(mode::Mode),
+    /// List, add and delete content rules
+    Rules(rules::Rules),
+    /// Associate topics with subjects
+    Associations(associations::Associations),
     /// Check compatibility with a subject, or offline with files, folders or git revisions
     Check(check::Check),
     /// Find mistakes that a compatibility check lets through
@@ -96,10 +139,18 @@ pub(crate) enum ToolCommand {
     Changes(changes::Changes),
     /// Show the failures of webhooks, and send their dead letters again
     Webhooks(webhooks::Webhooks),
+    /// Manage the key encryption keys of field encryption
+    Keks(keks::Keks),
+    /// Manage the data encryption keys of field encryption
+    Deks(deks::Deks),
     /// Show how many subjects, versions and schemas a registrar has
     Stats(stats::Stats),
     /// Find out who may do what
     Auth(auth::Auth),
+    /// Show or change the stored grants and custom policies
+    Policy(policy::Policy),
+    /// List who changed what
+    Audit(audit::Audit),
     /// Print the completions for a shell
     Completions(completions::Completions),
     /// Print or write the man pages
@@ -114,15 +165,28 @@ impl ToolCommand {
             Self::Apply(command) => Box::pin(command.run()).await,
             Self::Verify(command) => Box::pin(command.run()).await,
             Self::Health(command) => command.run().await,
+            Self::Info(command) => Box::pin(command.run()).await,
+            Self::Doctor(command) => Box::pin(command.run()).await,
             Self::Subjects(command) => command.run().await,
             Self::Versions(command) => command.run().await,
+            Self::Summary(command) => Box::pin(command.run()).await,
             Self::Contexts(command) => command.run().await,
+            Self::Search(command) => Box::pin(command.run()).await,
             Self::Get(command) => command.run().await,
+            Self::Locate(command) => Box::pin(command.run()).await,
+            Self::Referrers(command) => Box::pin(command.run()).await,
             Self::Register(command) => command.run().await,
             Self::Lookup(command) => command.run().await,
+            Self::Validate(command) => Box::pin(command.run()).await,
+            Self::Drafts(command) => Box::pin(command.run()).await,
+            Self::Tag(command) => Box::pin(command.run()).await,
             Self::Delete(command) => command.run().await,
+            Self::State(command) => Box::pin(command.run()).await,
+            Self::Undelete(command) => Box::pin(command.run()).await,
             Self::Config(command) => command.run().await,
             Self::Mode(command) => command.run().await,
+            Self::Rules(command) => Box::pin(command.run()).await,
+            Self::Associations(command) => Box::pin(command.run()).await,
             Self::Check(command) => command.run().await,
             Self::Lint(command) => command.run().await,
             Self::Diff(command) => command.run().await,
@@ -138,8 +202,12 @@ impl ToolCommand {
             Self::Watch(command) => Box::pin(command.run()).await,
             Self::Changes(command) => Box::pin(command.run()).await,
             Self::Webhooks(command) => Box::pin(command.run()).await,
+            Self::Keks(command) => Box::pin(command.run()).await,
+            Self::Deks(command) => Box::pin(command.run()).await,
             Self::Stats(command) => command.run().await,
             Self::Auth(command) => command.run().await,
+            Self::Policy(command) => Box::pin(command.run()).await,
+            Self::Audit(command) => Box::pin(command.run()).await,
         }
     }
 }

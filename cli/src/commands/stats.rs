@@ -5,7 +5,7 @@ use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{date_time, note, plain, table};
 use clap::Args;
-use registrar_client::{Transport, Whole, calls};
+use registrar_client::{Whole, calls};
 use serde_json::json;
 
 #[derive(Debug, Args)]
@@ -17,7 +17,7 @@ pub(crate) struct Stats {
 
 impl Stats {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let Whole { typed: stats, json } = self.flags.open().await?.call(calls::stats().whole()).await?;
+        let Whole { typed: stats, json } = self.flags.open().await?.extension(calls::stats().whole()).await?;
         if stats.needs_recount {
             note("the numbers may be wrong; run `registrar upgrade` with --data or --table");
         }

@@ -1,9 +1,14 @@
 //! Groups of flags that several commands share.
 
+mod deletion;
+mod schema_file;
 mod scope;
 mod submission;
+pub(crate) mod values;
 mod workers;
 
+pub(crate) use deletion::KeyDeletion;
+pub(crate) use schema_file::SchemaFile;
 pub(crate) use scope::{ScopeFlags, in_effect, level_parser};
 pub(crate) use submission::Submission;
 pub(crate) use workers::WorkerFlags;

@@ -36,7 +36,7 @@ impl LocalRegistry {
             |wanted: &str| settings.iter().rfind(|(name, _)| *name == wanted).map(|(_, value)| (*value).to_owned());
         let settings =
             ServerSettings::from_environment(lookup).map_err(|error| Exit::Usage.because(error.to_string()))?;
-        if !settings.http.base_path.to_string().is_empty() {
+        if !settings.http.base_path.is_empty() {
             return Err(Exit::Usage.because("REGISTRAR_BASE_PATH cannot be set for a registry inside a program"));
         }
         let place = folder.map_or(DataPlace::Memory, |folder| DataPlace::Folder(folder.to_owned()));

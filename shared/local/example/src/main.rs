@@ -1,3 +1,5 @@
+//! Registers, fetches and checks a schema.
+
 use registrar_local::{Failure, LocalRegistry, Transport, calls, json};
 
 #[tokio::main(flavor = "current_thread")]

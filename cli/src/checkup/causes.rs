@@ -1,0 +1,115 @@
+//! From a failed request to its likely cause. Gateways have no error codes, so their messages decide.
+
+use super::report::Problem;
+use crate::failure::{Exit, Failure};
+use bytes::Bytes;
+use http::Response;
+use serde_json::Value;
+
+pub(super) const CERTIFICATE: &str =
+    "TLS: the certificate is for another name, has expired, or is from a private CA, which --ca-file must name";
+pub(super) const FRONT_DECODES: &str = "the front: it decodes or rewrites paths, as API Gateway's HTTP APIs and `sam local` do; \
+     use a REST API, a function URL or a load balancer";
+pub(super) const NO_REGISTRY: &str =
+    "the URL: it leads to something that is no schema registry; check its stage or base path";
+const TABLE: &str = "the role or the region: the server cannot use its table; its log says whether the table is missing in that \
+     region or its role lacks a right";
+/// The most characters of a body that a report quotes.
+const QUOTED: usize = 300;
+
+/// Words in the reason for which there is no response, and what they mean.
+const OF_NETWORK: [(&str, &str); 6] = [
+    ("certificate", CERTIFICATE),
+    ("AWS credentials", "the credentials: there are none to sign with; sign in to AWS, or name a profile"),
+    ("dns error", "the URL or the region: the host has no address; a private API resolves only inside its VPC"),
+    ("refused", "the URL: nothing listens on this port; check the port and that the server runs"),
+    ("corrupt message", "TLS: this port speaks plain HTTP; use http://"),
+    ("proxy", "the proxy: check HTTPS_PROXY, HTTP_PROXY and NO_PROXY"),
+];
+
+/// Words in a refusal of API Gateway, a function URL or a load balancer, and what they mean.
+const OF_FRONT: [(&str, &str); 6] = [
+    ("valid region", "the region: the request is signed for another one; set sigv4_region to that of the URL"),
+    ("security token", "the credentials: those of AWS are invalid or have expired; sign in again"),
+    (
+        "signature",
+        "the credentials: check sigv4_service (execute-api or lambda), sigv4_region and this machine's clock",
+    ),
+    (
+        "anonymous is not authorized",
+        "the fence: this address is not in AllowedCidrs, or the request did not come through the API's VPC endpoint",
+    ),
+    ("not authorized", "the role or the fence: IAM does not allow this caller to invoke the API from this address"),
+    (
+        "missing authentication token",
+        "the front: the URL lacks its stage, or the API needs AWS signatures, which sigv4_service turns on",
+    ),
+];
+
+pub(super) fn unanswered(failure: Failure) -> Problem {
+    let dropped = "the fence: a security group, a firewall or a private API drops requests from this address";
+    Problem {
+        exit: failure.exit,
+        cause: find(&OF_NETWORK, &failure.message).unwrap_or(dropped),
+        seen: failure.message,
+        code: None,
+    }
+}
+
+pub(super) fn refused(response: &Response<Bytes>) -> Problem {
+    let body: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+    let raw = String::from_utf8_lossy(response.body());
+    let message = body["message"].as_str().or(body["Message"].as_str()).unwrap_or(raw.trim());
+    let (status, code) = (response.status(), body["error_code"].as_u64());
+    let cause = match code {
+        Some(code) => of_registry(status.as_u16(), code),
+        None => find(&OF_FRONT, message).unwrap_or_else(|| of_front(status.as_u16())),
+    };
+    let exit = match status.as_u16() {
+        401 | 403 => Exit::Denied,
+        408 | 429 | 500.. => Exit::Unavailable,
+        _ => Exit::Failed,
+    };
+    Problem { exit, seen: format!("{status}: {}", message.chars().take(QUOTED).collect::<String>()), cause, code }
+}
+
+fn find(causes: &[(&str, &'static str)], message: &str) -> Option<&'static str> {
+    let message = message.to_lowercase();
+    causes.iter().find(|(words, _)| message.contains(&words.to_lowercase())).map(|(_, cause)| *cause)
+}
+
+fn of_registry(status: u16, code: u64) -> &'static str {
+    match (status, code) {
+        (401, _) => {
+            "the credentials: there are none, or the key is revoked or from another table; `registrar keys create --table` makes one"
+        }
+        (403, _) => "the role: the principal lacks a right; `registrar auth explain` says which",
+        (_, 42205) | (405, _) => "the mode or the region: the registry is read-only, or this is a replica",
+        (_, 42261) => "a content rule: it applies to the scratch context too; `registrar rules list` shows it",
+        (413, _) | (_, 42209) => "a limit of the server: REGISTRAR_MAX_BODY_BYTES or REGISTRAR_MAX_SCHEMA_BYTES",
+        (429, _) => "a limit of the server: REGISTRAR_REQUESTS_PER_SECOND, or too many wrong credentials",
+        (501, _) => FRONT_DECODES,
+        (404, 404) => NO_REGISTRY,
+        (404, _) => "the front or the region: a cache, a replica or a second registry answers some of the requests",
+        (500.., _) => TABLE,
+        _ => "the settings of the registry: its message says what it refuses",
+    }
+}
+
+fn of_front(status: u16) -> &'static str {
+    match status {
+        300..=399 => "the front: it redirects, and Kafka's clients may not follow; use the address that it names",
+        401 => "the front: an authorizer or a proxy asks for credentials of its own",
+        403 => {
+            "the fence or the front: a firewall refuses this address, the stage is wrong, or the function URL needs AWS signatures"
+        }
+        413 => "the front: it limits the size of requests",
+        429 => "the front: it throttles requests, or the account's concurrency of Lambda is used up",
+        500 => {
+            "the role: the gateway may not invoke the function, or the function ends without a response; see its log"
+        }
+        502 => "the function: it cannot start; its log names a missing setting, or a program for another processor",
+        503 | 504 => "the front: it reaches no server in time; a function in a VPC needs a route to DynamoDB",
+        _ => NO_REGISTRY,
+    }
+}

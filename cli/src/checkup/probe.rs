@@ -1,0 +1,68 @@
+//! The calls of a check, whose failures come with their likely cause.
+
+use super::causes::{NO_REGISTRY, refused, unanswered};
+use super::report::Problem;
+use bytes::Bytes;
+use http::{Request, Response};
+use registrar_client::{Call, RegistryClient, Transport, is_unknown_route};
+use serde::de::DeserializeOwned;
+use std::time::{Duration, Instant};
+
+/// How often a call is repeated for its median.
+const REPETITIONS: usize = 9;
+
+pub(super) struct Probe<'a> {
+    client: &'a RegistryClient,
+}
+
+impl<'a> Probe<'a> {
+    pub(super) fn new(client: &'a RegistryClient) -> Self {
+        Self { client }
+    }
+
+    /// Returns the addresses, with commas between.
+    pub(super) fn urls(&self) -> String {
+        self.client.name()
+    }
+
+    pub(super) async fn respond<T>(&self, call: &Call<T>) -> Result<Response<Bytes>, Problem> {
+        self.client.respond(call).await.map_err(unanswered)
+    }
+
+    pub(super) async fn exchange(&self, request: Request<Bytes>) -> Result<Response<Bytes>, Problem> {
+        self.client.exchange(request).await.map_err(unanswered)
+    }
+
+    pub(super) async fn call<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Problem> {
+        self.read(&call, &self.respond(&call).await?)
+    }
+
+    /// Returns `None` if the server has no such route.
+    pub(super) async fn optional<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Problem> {
+        let response = self.respond(&call).await?;
+        if is_unknown_route(&response) { Ok(None) } else { self.read(&call, &response).map(Some) }
+    }
+
+    pub(super) fn read<T: DeserializeOwned>(&self, call: &Call<T>, response: &Response<Bytes>) -> Result<T, Problem> {
+        if !response.status().is_success() {
+            return Err(refused(response));
+        }
+        self.client.read(call, response).map_err(|failure| Problem::wrong(failure.message, NO_REGISTRY))
+    }
+
+    /// Returns the median time of a call that is repeated.
+    pub(super) async fn median<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Duration, Problem> {
+        let mut times = [Duration::ZERO; REPETITIONS];
+        for time in &mut times {
+            let began = Instant::now();
+            self.call(call.clone()).await?;
+            *time = began.elapsed();
+        }
+        times.sort();
+        Ok(times[REPETITIONS / 2])
+    }
+}
+
+pub(super) fn millis(time: Duration) -> String {
+    format!("{:.1} ms", time.as_secs_f64() * 1_000.0)
+}

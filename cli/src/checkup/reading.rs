@@ -1,0 +1,117 @@
+//! The checks that change nothing.
+
+use super::causes::{CERTIFICATE, FRONT_DECODES};
+use super::probe::{Probe, millis};
+use super::report::{Outcome, Problem, Report};
+use crate::failure::Exit;
+use http::Uri;
+use registrar_access::Action;
+use registrar_client::{Call, calls};
+use registrar_net::Proxies;
+use std::time::{Duration, Instant};
+
+/// An action that only this role and those above it have, and what it lets a caller do.
+const RIGHTS: [(Action, &str); 4] = [
+    (Action::ReadSubject, "read"),
+    (Action::RegisterSchema, "register"),
+    (Action::UpdateConfig, "change settings"),
+    (Action::ManageKeys, "manage keys"),
+];
+
+/// Every registry has this call, and it needs the storage and the credentials.
+fn cheapest() -> Call<Vec<String>> {
+    calls::subjects().with("limit", 1)
+}
+
+/// Returns whether the registry can be used.
+pub(super) async fn check(probe: &Probe<'_>, report: &mut Report) -> bool {
+    let began = Instant::now();
+    let response = match probe.respond(&cheapest()).await {
+        Ok(response) => response,
+        Err(problem) => {
+            return report.add(if problem.cause == CERTIFICATE { "TLS" } else { "reachability" }, Err(problem));
+        }
+    };
+    let first = began.elapsed();
+    report.note("reachability", Outcome::Passed(format!("{} answers", probe.urls())));
+    report.note("TLS", tls(&probe.urls()));
+    if let Err(problem) = probe.read(&cheapest(), &response) {
+        let is_of_registry = problem.exit == Exit::Denied && problem.code.is_some();
+        return report.add(if is_of_registry { "credentials" } else { "registry" }, Err(problem));
+    }
+    report.note("registry", Outcome::Passed("it reads its storage".to_owned()));
+    report.add("credentials", credentials(probe).await);
+    report.add("rights", rights(probe).await);
+    report.add("paths", paths(probe).await);
+    report.add("read latency", latency(probe, first).await);
+    true
+}
+
+fn tls(urls: &str) -> Outcome {
+    let plain: Vec<Uri> =
+        urls.split(',').filter(|url| !url.starts_with("https:")).filter_map(|url| url.parse().ok()).collect();
+    if plain.is_empty() {
+        Outcome::Passed("the certificate is valid for this name".to_owned())
+    } else if plain.iter().all(|url| Proxies::default().stays_local(url)) {
+        Outcome::LeftOut("the URL has plain HTTP, on this machine".to_owned())
+    } else {
+        Outcome::Warning("the URL has plain HTTP, so credentials and schemas travel unencrypted".to_owned())
+    }
+}
+
+async fn credentials(probe: &Probe<'_>) -> Result<Outcome, Problem> {
+    Ok(match probe.optional(calls::explain(Action::RegisterSchema.name())).await? {
+        None => {
+            Outcome::Passed("the registry accepts the request; it is no registrar, so it names no principal".to_owned())
+        }
+        Some(verdict) if verdict.principal == "anonymous" && verdict.allowed => {
+            Outcome::Warning("none are needed, so everybody who reaches the URL can change the registry".to_owned())
+        }
+        Some(verdict) => Outcome::Passed(format!("the principal is {}", verdict.principal)),
+    })
+}
+
+async fn rights(probe: &Probe<'_>) -> Result<Outcome, Problem> {
+    let (mut roles, mut allowed) = (Vec::new(), Vec::new());
+    for (action, words) in RIGHTS {
+        let Some(verdict) = probe.optional(calls::explain(action.name())).await? else {
+            return Ok(Outcome::LeftOut("only a registrar explains them".to_owned()));
+        };
+        allowed.extend(verdict.allowed.then_some(words));
+        roles = verdict.roles;
+    }
+    let roles = if roles.is_empty() { String::new() } else { format!("; its roles are {}", roles.join(", ")) };
+    Ok(match (allowed.is_empty(), roles.is_empty()) {
+        (true, true) => Outcome::Warning("the principal has no role; `registrar policy grant` gives it one".to_owned()),
+        (true, false) => Outcome::Passed(format!("the principal has rights on a part of the registry{roles}")),
+        (false, _) => Outcome::Passed(format!("the principal may {}{roles}", allowed.join(", "))),
+    })
+}
+
+/// Asks for a subject that does not exist. A front that decodes its name reaches another route, or another subject.
+async fn paths(probe: &Probe<'_>) -> Result<Outcome, Problem> {
+    let name = format!("doctor-{:08x}/a b%2F+\u{e9}.proto", fastrand::u32(..));
+    match probe.call(calls::versions(&name)).await {
+        Err(problem) if problem.code == Some(40401) && problem.seen.contains(&name) => {
+            Ok(Outcome::Passed("a subject with /, %, + and a space arrives unchanged".to_owned()))
+        }
+        Err(problem) if problem.code == Some(40401) && !problem.seen.contains("doctor-") => {
+            Ok(Outcome::LeftOut("the registry's errors do not name the subject".to_owned()))
+        }
+        Err(problem) if problem.code == Some(40301) => {
+            Ok(Outcome::LeftOut("it needs the right to read every subject".to_owned()))
+        }
+        Err(problem) if problem.exit == Exit::Unavailable => Err(problem),
+        Err(problem) => Err(Problem::wrong(format!("for the subject {name}: {}", problem.seen), FRONT_DECODES)),
+        Ok(_) => Err(Problem::wrong(format!("the subject {name} seems to exist"), FRONT_DECODES)),
+    }
+}
+
+async fn latency(probe: &Probe<'_>, first: Duration) -> Result<Outcome, Problem> {
+    let warm = probe.median(cheapest()).await?;
+    Ok(Outcome::Passed(format!(
+        "{} for the first request, with connection and any cold start; then {}",
+        millis(first),
+        millis(warm)
+    )))
+}

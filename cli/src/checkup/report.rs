@@ -1,0 +1,83 @@
+//! The outcome of each check.
+
+use crate::failure::Exit;
+use crate::output::{plain, table};
+use serde_json::{Value, json};
+
+/// What is wrong, and what to look at.
+#[derive(Clone, Debug)]
+pub(crate) struct Problem {
+    pub(crate) exit: Exit,
+    pub(super) seen: String,
+    pub(super) cause: &'static str,
+    /// The `error_code` of the response, if it has one.
+    pub(super) code: Option<u64>,
+}
+
+impl Problem {
+    /// A response that is a success, but not the right one.
+    pub(super) fn wrong(seen: impl Into<String>, cause: &'static str) -> Self {
+        Self { exit: Exit::Finding, seen: seen.into(), cause, code: None }
+    }
+}
+
+#[derive(Debug)]
+pub(crate) enum Outcome {
+    Passed(String),
+    Warning(String),
+    LeftOut(String),
+    Failed(Problem),
+}
+
+#[derive(Debug)]
+pub(crate) struct Check {
+    pub(crate) name: &'static str,
+    pub(crate) outcome: Outcome,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Report {
+    pub(crate) checks: Vec<Check>,
+}
+
+impl Report {
+    pub(super) fn note(&mut self, name: &'static str, outcome: Outcome) {
+        self.checks.push(Check { name, outcome });
+    }
+
+    /// Returns whether the check has not failed.
+    pub(super) fn add(&mut self, name: &'static str, result: Result<Outcome, Problem>) -> bool {
+        let has_passed = result.is_ok();
+        self.note(name, result.unwrap_or_else(Outcome::Failed));
+        has_passed
+    }
+
+    pub(crate) fn json(&self) -> Value {
+        let entry = |check: &Check| {
+            let (status, detail, cause) = check.outcome.parts();
+            json!({"check": check.name, "status": status, "detail": detail, "likelyCause": cause})
+        };
+        self.checks.iter().map(entry).collect()
+    }
+
+    pub(crate) fn text(&self) -> String {
+        let mut rows = Vec::new();
+        for check in &self.checks {
+            let (status, detail, cause) = check.outcome.parts();
+            rows.push([status.to_owned(), check.name.to_owned(), plain(&detail.into())]);
+            rows.extend(cause.map(|cause| [String::new(), "likely cause".to_owned(), cause.to_owned()]));
+        }
+        table(&rows)
+    }
+}
+
+impl Outcome {
+    fn parts(&self) -> (&'static str, &str, Option<&'static str>) {
+        match self {
+            Self::Passed(detail) => ("ok", detail, None),
+            Self::Warning(detail) => ("warning", detail, None),
+            Self::LeftOut(detail) => ("left out", detail, None),
+            Self::Failed(problem) => ("failed", &problem.seen, Some(problem.cause)),
+        }
+    }
+}

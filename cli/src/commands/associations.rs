@@ -1,0 +1,112 @@
+//! `registrar associations`: which subjects belong to a topic.
+
+use crate::client::ServerFlags;
+use crate::failure::Failure;
+use crate::flags::values::{name, without_nulls};
+use crate::help::online;
+use crate::sources::SubjectName;
+use clap::{Args, Subcommand};
+use registrar_client::Transport;
+use registrar_client::calls::associations;
+use serde_json::json;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar associations list --topic orders"]))]
+pub(crate) struct Associations {
+    #[command(subcommand)]
+    command: AssociationsCommand,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+#[derive(Debug, Subcommand)]
+enum AssociationsCommand {
+    /// List the associations of all topics, of one, or with a subject
+    #[command(after_help = online(&["registrar associations list --topic orders"]))]
+    List {
+        /// Only topics with this name
+        #[arg(long, value_name = "NAME", value_parser = name)]
+        topic: Option<String>,
+        /// Only topics of this namespace, which is usually the id of a Kafka cluster
+        #[arg(long, value_parser = name)]
+        namespace: Option<String>,
+        /// Only the topic with this id
+        #[arg(long, value_parser = name, conflicts_with_all = ["topic", "namespace"])]
+        id: Option<String>,
+        /// Only associations with this subject
+        #[arg(long, conflicts_with_all = ["topic", "namespace", "id"])]
+        subject: Option<SubjectName>,
+    },
+    /// Associate the keys or values of a topic with a subject
+    #[command(after_help = online(&["registrar associations set 7f3a --topic orders --namespace cluster-1 --subject orders-value"]))]
+    Set {
+        /// Id of the topic
+        #[arg(value_parser = name)]
+        id: String,
+        /// Name of the topic
+        #[arg(long, value_name = "NAME")]
+        topic: String,
+        /// Namespace of the topic, which is usually the id of a Kafka cluster
+        #[arg(long)]
+        namespace: String,
+        /// Name of the subject
+        #[arg(long)]
+        subject: SubjectName,
+        /// The part of the records that the subject describes
+        #[arg(long = "type", value_name = "PART", default_value = "value", value_parser = ["key", "value"])]
+        part: String,
+        /// A strong association owns its subject [default: that of the registry]
+        #[arg(long, ignore_case = true, value_parser = ["strong", "weak"])]
+        lifecycle: Option<String>,
+    },
+    /// Delete the associations of a topic
+    #[command(after_help = online(&["registrar associations delete 7f3a --type key"]))]
+    Delete {
+        /// Id of the topic
+        #[arg(value_parser = name)]
+        id: String,
+        /// Only the association of this part [default: both]
+        #[arg(long = "type", value_name = "PART", value_parser = ["key", "value"])]
+        part: Option<String>,
+        /// Also delete the subjects of strong associations permanently
+        #[arg(long, requires = "yes")]
+        cascade: bool,
+        /// Confirm --cascade
+        #[arg(long, short)]
+        yes: bool,
+    },
+}
+
+impl Associations {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let (client, output) = (self.server.open().await?, self.server.output);
+        let listed = match self.command {
+            AssociationsCommand::List { id: Some(id), .. } => associations::by_id(id),
+            AssociationsCommand::List { subject: Some(subject), .. } => associations::by_subject(subject),
+            AssociationsCommand::List { topic, namespace, .. } => {
+                associations::by_name(namespace.as_deref().unwrap_or("-"), topic.as_deref().unwrap_or("-"))
+            }
+            AssociationsCommand::Set { id, topic, namespace, subject, part, lifecycle } => {
+                let lifecycle = lifecycle.map(|word| word.to_uppercase());
+                let one = without_nulls(json!({"subject": subject, "associationType": part, "lifecycle": lifecycle}));
+                let body = json!({"resourceId": id, "resourceName": topic, "resourceNamespace": namespace, "associations": [one]});
+                client.call(associations::set(&id, body)).await?;
+                associations::by_id(id)
+            }
+            AssociationsCommand::Delete { id, part, cascade, .. } => {
+                let call = associations::delete(&id).with_each("associationType", part);
+                client.call(call.flag("cascadeLifecycle", cascade)).await?;
+                return output.show(&json!({"resourceId": id, "deleted": true}), "deleted");
+            }
+        };
+        let columns = [
+            ("NAMESPACE", "resourceNamespace"),
+            ("TOPIC", "resourceName"),
+            ("ID", "resourceId"),
+            ("TYPE", "associationType"),
+            ("SUBJECT", "subject"),
+            ("LIFECYCLE", "lifecycle"),
+        ];
+        output.rows(&client.list(listed).await?, columns)
+    }
+}

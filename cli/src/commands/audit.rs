@@ -1,0 +1,61 @@
+//! `registrar audit`.
+
+use crate::client::ClientFlags;
+use crate::failure::Failure;
+use crate::help::online;
+use crate::output::note;
+use clap::Args;
+use registrar_client::calls::access;
+use std::num::NonZeroUsize;
+use time::{Date, Month};
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar audit --subject orders-value", "registrar audit --from 2026-01-31 --limit 10000 --output json"]))]
+pub(crate) struct Audit {
+    /// Only the events of this subject, or of a context such as :.team:
+    #[arg(long)]
+    subject: Option<String>,
+    /// List forward from this day in UTC, or from these milliseconds since 1970 [default: backward from now]
+    #[arg(long, value_name = "YYYY-MM-DD", value_parser = millis)]
+    from: Option<u64>,
+    /// Print at most this many
+    #[arg(long, value_name = "COUNT", default_value = "100")]
+    limit: NonZeroUsize,
+    #[command(flatten)]
+    flags: ClientFlags,
+}
+
+impl Audit {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let call = access::audit().with_each("subject", self.subject).with_each("from", self.from);
+        let call = call.flag("newestFirst", self.from.is_none());
+        let (events, goes_on) = self.flags.open().await?.first(call, self.limit.get()).await?;
+        let columns = [
+            ("TIME", "time"),
+            ("PRINCIPAL", "principal"),
+            ("OUTCOME", "outcome"),
+            ("SUBJECT", "subject"),
+            ("VERSION", "version"),
+            ("ID", "id"),
+            ("DETAIL", "detail"),
+        ];
+        self.flags.server.output.rows(&events, columns)?;
+        if goes_on {
+            note("there may be more events; raise --limit to see them");
+        }
+        Ok(())
+    }
+}
+
+fn millis(text: &str) -> Result<u64, &'static str> {
+    // A number as short as a year is more likely a mistyped day than a moment of 1970.
+    let number = text.parse().ok().filter(|&millis| millis == 0 || millis > 99_999_999);
+    number.or_else(|| start_of_day(text)).ok_or("not a day such as 2026-01-31, nor milliseconds since 1970")
+}
+
+fn start_of_day(text: &str) -> Option<u64> {
+    let [year, month, day] = text.split('-').collect::<Vec<_>>()[..] else { return None };
+    let month = Month::try_from(month.parse::<u8>().ok()?).ok()?;
+    let day = Date::from_calendar_date(year.parse().ok()?, month, day.parse().ok()?).ok()?;
+    u64::try_from(day.midnight().assume_utc().unix_timestamp()).ok()?.checked_mul(1_000)
+}

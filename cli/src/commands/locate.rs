@@ -1,0 +1,51 @@
+//! `registrar locate`: where a schema is registered.
+
+use crate::client::ServerFlags;
+use crate::failure::Failure;
+use crate::flags::values::{name, pair};
+use crate::help::online;
+use crate::sources::SubjectName;
+use clap::Args;
+use registrar_client::{Transport, calls};
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar locate --id 7", "registrar locate orders-value --property owner=payments"]))]
+pub(crate) struct Locate {
+    /// With --property, the subject to look in; with --id, it chooses the context
+    subject: Option<SubjectName>,
+    /// List the versions that have this id
+    #[arg(long, required_unless_present_any = ["guid", "properties"])]
+    id: Option<u32>,
+    /// List the id that the schema with this guid has in each context
+    #[arg(long, value_parser = name, conflicts_with_all = ["id", "subject", "deleted"])]
+    guid: Option<String>,
+    /// Find the latest version whose metadata have this property; may be repeated
+    #[arg(long = "property", value_name = "NAME=VALUE", value_parser = pair, requires = "subject", conflicts_with_all = ["id", "guid"])]
+    properties: Vec<(String, String)>,
+    /// Include soft-deleted versions
+    #[arg(long)]
+    deleted: bool,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+impl Locate {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let (client, output) = (self.server.open().await?, self.server.output);
+        let (subject_column, version_column) = (("SUBJECT", "subject"), ("VERSION", "version"));
+        match (self.id, self.subject) {
+            (Some(id), subject) => {
+                let call = calls::versions_of_id(id).with_each("subject", subject).flag("deleted", self.deleted);
+                output.rows(&client.list(call).await?, [subject_column, version_column])
+            }
+            (None, Some(subject)) => {
+                let call = calls::version_with(subject, &self.properties).flag("deleted", self.deleted);
+                output.rows(&[client.schema(call).await?.json], [subject_column, version_column, ("ID", "id")])
+            }
+            (None, None) => {
+                let ids = client.call(calls::ids_of_guid(self.guid.unwrap_or_default())).await?;
+                output.rows(&ids, [("CONTEXT", "context"), ("ID", "id")])
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! `registrar policy`: the stored grants and custom policies.
+
+use crate::client::ClientFlags;
+use crate::failure::{Exit, Failure};
+use crate::flags::values::{json_object_file, text_file};
+use crate::help::online;
+use crate::output::{lines, plain, table};
+use crate::views::to_json;
+use clap::{Args, Subcommand};
+use registrar_access::Grant;
+use registrar_api as api;
+use registrar_client::Transport;
+use registrar_client::calls::access;
+use serde_json::json;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar policy grant group:jwt:corp:orders 'developer=orders-*'"]))]
+pub(crate) struct Policy {
+    #[command(subcommand)]
+    command: PolicyCommand,
+    #[command(flatten)]
+    flags: ClientFlags,
+}
+
+#[derive(Debug, Subcommand)]
+enum PolicyCommand {
+    /// Print the stored grants and custom policies; those from the server's settings are not among them
+    #[command(after_help = online(&["registrar policy get --output json"]))]
+    Get,
+    /// Give a role to a principal or a group
+    #[command(after_help = online(&["registrar policy grant group:jwt:corp:orders 'developer=orders-*'"]))]
+    Grant(Granted),
+    /// Take a role back
+    #[command(after_help = online(&["registrar policy revoke group:jwt:corp:orders 'developer=orders-*'"]))]
+    Revoke(Granted),
+    /// Replace the custom policies, and keep the grants
+    #[command(after_help = online(&["registrar policy cedar policies.cedar"]))]
+    Cedar {
+        /// File with Cedar policies, or - for stdin; an empty one removes them
+        file: PathBuf,
+    },
+    /// Replace grants and custom policies; with an epoch in the file, fail if they have changed since
+    #[command(after_help = online(&["registrar policy set policy.json"]))]
+    Set {
+        /// JSON file, as `policy get --output json` prints it, or - for stdin
+        file: PathBuf,
+    },
+}
+
+#[derive(Debug, Args)]
+struct Granted {
+    /// A principal such as key:ci or jwt:corp:ann, a group such as group:jwt:corp:orders, or * for all
+    principal: String,
+    /// viewer, developer, operator or administrator, with an optional pattern
+    #[arg(value_name = "ROLE[=PATTERN]")]
+    role: Grant,
+}
+
+impl Policy {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let client = self.flags.open().await?;
+        let read = || client.call(access::policy());
+        // What was read goes back with its epoch, so that a concurrent change is not lost.
+        let changed = match self.command {
+            PolicyCommand::Get => None,
+            PolicyCommand::Grant(granted) => Some(to_json(&granted.added_to(read().await?))?),
+            PolicyCommand::Revoke(granted) => Some(to_json(&granted.removed_from(read().await?)?)?),
+            PolicyCommand::Cedar { file } => Some(to_json(&api::Policy {
+                cedar: text_file(&file, registrar_text::Comments::Slashes)?,
+                ..read().await?
+            })?),
+            PolicyCommand::Set { file } => Some(json_object_file(&file)?),
+        };
+        let policy = client.call(changed.map_or_else(access::policy, access::set_policy)).await?;
+        self.flags.server.output.show(&to_json(&policy)?, &text(&policy))
+    }
+}
+
+impl Granted {
+    fn is(&self, role: &str) -> bool {
+        role.parse::<Grant>().is_ok_and(|role| role == self.role)
+    }
+
+    fn added_to(self, mut policy: api::Policy) -> api::Policy {
+        let roles = policy.grants.entry(self.principal.clone()).or_default();
+        if !roles.iter().any(|role| self.is(role)) {
+            roles.push(self.role.to_string());
+        }
+        policy
+    }
+
+    fn removed_from(self, mut policy: api::Policy) -> Result<api::Policy, Failure> {
+        let roles = policy.grants.get_mut(&self.principal);
+        if roles.is_none_or(|roles| roles.extract_if(.., |role| self.is(role)).count() == 0) {
+            return Err(Exit::NotFound.because(format!(
+                "the stored policy does not grant {} to {}; roles of a key, a token or the server's settings are changed there",
+                self.role, self.principal
+            )));
+        }
+        policy.grants.retain(|_, roles| !roles.is_empty());
+        Ok(policy)
+    }
+}
+
+fn text(policy: &api::Policy) -> String {
+    let grants = policy.grants.iter().map(|(principal, roles)| [plain(&json!(principal)), plain(&json!(roles))]);
+    let rows: Vec<_> = [["PRINCIPAL", "ROLES"].map(String::from)].into_iter().chain(grants).collect();
+    format!("{}\n\n{}", table(&rows), lines(policy.cedar.lines())).trim_end().to_owned()
+}

@@ -1,0 +1,143 @@
+//! `registrar rules`: the content rules.
+
+use crate::client::ServerFlags;
+use crate::failure::Failure;
+use crate::flags::values::{json_object_file, name, without_nulls};
+use crate::help::online;
+use clap::{ArgGroup, Args, Subcommand};
+use registrar_client::calls::rules;
+use serde_json::{Value, json};
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar rules add --preset documented --level warn"]))]
+pub(crate) struct Rules {
+    #[command(subcommand)]
+    command: RulesCommand,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+#[derive(Debug, Subcommand)]
+enum RulesCommand {
+    /// List the rules
+    #[command(after_help = online(&["registrar rules list"]))]
+    List,
+    /// List the presets
+    #[command(after_help = online(&["registrar rules presets"]))]
+    Presets,
+    /// Print a rule
+    #[command(after_help = online(&["registrar rules get documented --output json"]))]
+    Get {
+        /// Name of the rule
+        #[arg(value_parser = name)]
+        name: String,
+    },
+    /// Add a rule whose name is free
+    #[command(after_help = online(&["registrar rules add --preset documented --level warn --subject '*-value'", "registrar rules add no-secrets --file rule.json"]))]
+    Add {
+        /// Name of the rule [default: that of the preset or in the file]
+        name: Option<String>,
+        #[command(flatten)]
+        rule: RuleFlags,
+    },
+    /// Add a rule, or replace all of the one with this name
+    #[command(after_help = online(&["registrar rules set documented --preset documented --inactive"]))]
+    Set {
+        /// Name of the rule
+        #[arg(value_parser = name)]
+        name: String,
+        #[command(flatten)]
+        rule: RuleFlags,
+    },
+    /// Delete a rule
+    #[command(after_help = online(&["registrar rules delete documented"]))]
+    Delete {
+        /// Name of the rule
+        #[arg(value_parser = name)]
+        name: String,
+    },
+}
+
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("source").required(true).args(["preset", "rule_type", "file"]))]
+struct RuleFlags {
+    /// Start from this preset
+    #[arg(long, value_name = "NAME")]
+    preset: Option<String>,
+    /// Type of the rule, such as Regex or CEL
+    #[arg(long = "type", value_name = "TYPE", requires = "config")]
+    rule_type: Option<String>,
+    /// Configuration of that type
+    #[arg(long, value_name = "JSON", requires = "rule_type", conflicts_with_all = ["preset", "file"])]
+    config: Option<String>,
+    /// Start from this JSON file, as `rules get --output json` prints it, or - for stdin
+    #[arg(long)]
+    file: Option<PathBuf>,
+    /// Refuse a schema that breaks the rule, or only warn [default: error]
+    #[arg(long, ignore_case = true, value_parser = ["error", "warn"])]
+    level: Option<String>,
+    /// Apply it only to these subjects; may be repeated
+    #[arg(long = "subject", value_name = "GLOB")]
+    subjects: Vec<String>,
+    /// Apply it only to this format; may be repeated
+    #[arg(long = "schema-type", value_name = "TYPE", ignore_case = true, value_parser = ["avro", "json", "protobuf"])]
+    schema_types: Vec<String>,
+    /// What the rule is for
+    #[arg(long, value_name = "TEXT")]
+    description: Option<String>,
+    /// Keep the rule without applying it
+    #[arg(long)]
+    inactive: bool,
+}
+
+impl Rules {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let (client, output) = (self.server.open().await?, self.server.output);
+        let (name, rule_type, description) = (("NAME", "name"), ("TYPE", "rule_type"), ("DESCRIPTION", "description"));
+        match self.command {
+            RulesCommand::List => output.rows(
+                &client.extension(rules::list()).await?,
+                [name, rule_type, ("LEVEL", "level"), ("ACTIVE", "active"), ("SUBJECTS", "subjects"), description],
+            ),
+            RulesCommand::Presets => {
+                output.rows(&client.extension(rules::presets()).await?, [name, rule_type, description])
+            }
+            RulesCommand::Get { name } => output.members(&client.extension(rules::get(&name)).await?),
+            RulesCommand::Add { name, rule } => {
+                output.members(&client.extension(rules::add(rule.body(name.as_deref())?)).await?)
+            }
+            RulesCommand::Set { name, rule } => {
+                output.members(&client.extension(rules::set(&name, rule.body(Some(&name))?)).await?)
+            }
+            RulesCommand::Delete { name } => {
+                client.extension(rules::delete(&name)).await?;
+                output.show(&json!({"name": name, "deleted": true}), "deleted")
+            }
+        }
+    }
+}
+
+impl RuleFlags {
+    /// Returns the members of the file, overridden by the flags.
+    fn body(self, name: Option<&str>) -> Result<Value, Failure> {
+        let schema_types: Vec<_> = self.schema_types.iter().map(|name| name.to_uppercase()).collect();
+        let flags = without_nulls(json!({
+            "name": name,
+            "preset": self.preset,
+            "rule_type": self.rule_type,
+            "config": self.config,
+            "level": self.level.map(|level| level.to_uppercase()),
+            "subjects": (!self.subjects.is_empty()).then_some(self.subjects),
+            "schema_types": (!schema_types.is_empty()).then_some(schema_types),
+            "description": self.description,
+            "active": self.inactive.then_some(false),
+        }));
+        let Some(file) = self.file else { return Ok(flags) };
+        let mut body = json_object_file(&file)?;
+        for (member, value) in flags.as_object().into_iter().flatten() {
+            body[member] = value.clone();
+        }
+        Ok(body)
+    }
+}

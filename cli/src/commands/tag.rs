@@ -1,0 +1,43 @@
+//! `registrar tag`: a new version that differs from an existing one only in its tags.
+
+use crate::client::ServerFlags;
+use crate::failure::Failure;
+use crate::flags::values::pair;
+use crate::help::online;
+use crate::output::facts;
+use crate::sources::{SubjectName, VersionName};
+use clap::Args;
+use registrar_client::{Transport, calls};
+use serde_json::json;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar tag orders-value --add Order.email=PII --remove Order.id=PII"]))]
+pub(crate) struct Tag {
+    /// Name of the subject
+    subject: SubjectName,
+    /// A number, or latest
+    #[arg(long, default_value = "latest")]
+    version: VersionName,
+    /// Give the field at this path a tag; may be repeated
+    #[arg(long, value_name = "PATH=TAG", value_parser = pair, required_unless_present = "remove")]
+    add: Vec<(String, String)>,
+    /// Take a tag from the field at this path; may be repeated
+    #[arg(long, value_name = "PATH=TAG", value_parser = pair)]
+    remove: Vec<(String, String)>,
+    /// The paths name records or messages, and not fields
+    #[arg(long)]
+    records: bool,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+impl Tag {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let kind = if self.records { "sr_record" } else { "sr_field" };
+        let entry = |(path, tag): &(String, String)| json!({"schemaEntity": {"entityPath": path, "entityType": kind}, "tags": [tag]});
+        let [add, remove] = [&self.add, &self.remove].map(|pairs| pairs.iter().map(entry).collect::<Vec<_>>());
+        let call = calls::tag(self.subject, self.version, json!({"tagsToAdd": add, "tagsToRemove": remove}));
+        let version = self.server.open().await?.call(call.whole()).await?.json;
+        self.server.output.show(&version, &facts(&version, ["id", "version", "guid"]))
+    }
+}

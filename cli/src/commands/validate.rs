@@ -1,0 +1,39 @@
+//! `registrar validate`: the dry run of a registration.
+
+use crate::client::ServerFlags;
+use crate::failure::{Exit, Failure};
+use crate::flags::SchemaFile;
+use crate::help::online;
+use crate::output::lines;
+use crate::sources::SubjectName;
+use crate::views::to_json;
+use clap::Args;
+use registrar_client::calls::rules;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar validate orders-value order.avsc"]))]
+pub(crate) struct Validate {
+    /// Name of the subject
+    subject: SubjectName,
+    #[command(flatten)]
+    schema: SchemaFile,
+    /// Use the normalized form of the schema
+    #[arg(long)]
+    normalize: bool,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+impl Validate {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let call = rules::validate(self.subject, self.schema.request()?).flag("normalize", self.normalize);
+        let result = self.server.open().await?.extension(call).await?;
+        // A refusal for the mode or the name has only a message.
+        let errors = result.errors.iter().chain(result.message.as_ref().filter(|_| result.errors.is_empty()));
+        let warnings = result.warnings.iter().map(|warning| format!("warning: {warning}"));
+        let verdict = result.is_valid.then(|| "the registry would accept the schema".to_owned());
+        let text = lines(errors.map(|error| format!("error: {error}")).chain(warnings).chain(verdict));
+        self.server.output.show(&to_json(&result)?, &text)?;
+        if result.is_valid { Ok(()) } else { Err(Exit::Finding.because("the registry would refuse the schema")) }
+    }
+}

@@ -1,0 +1,31 @@
+//! The flags of a delete that may be permanent, for KEKs and DEKs.
+
+use crate::failure::Failure;
+use crate::output::Output;
+use clap::Args;
+use registrar_client::{Call, RegistryClient, Transport};
+use serde::de::IgnoredAny;
+use serde_json::json;
+
+#[derive(Debug, Args)]
+pub(crate) struct KeyDeletion {
+    /// Remove a soft-deleted key for good; fields that it protects can never be decrypted again
+    #[arg(long, requires = "yes")]
+    permanent: bool,
+    /// Confirm a permanent delete
+    #[arg(long, short)]
+    yes: bool,
+}
+
+impl KeyDeletion {
+    pub(crate) async fn send(
+        &self,
+        client: &RegistryClient,
+        call: Call<IgnoredAny>,
+        output: Output,
+    ) -> Result<(), Failure> {
+        client.call(call.flag("permanent", self.permanent)).await?;
+        let text = if self.permanent { "permanently deleted" } else { "soft-deleted" };
+        output.show(&json!({"deleted": true, "permanent": self.permanent}), text)
+    }
+}

@@ -1,0 +1,43 @@
+//! Responses of the registry as tables for people, or as JSON.
+
+use crate::failure::Failure;
+use crate::output::{Output, date_time, plain, table};
+use serde::Serialize;
+use serde_json::Value;
+
+/// The members that hold milliseconds since 1970.
+const TIMES: [&str; 5] = ["ts", "time", "since", "createTs", "updateTs"];
+
+pub(crate) fn to_json(response: &impl Serialize) -> Result<Value, Failure> {
+    serde_json::to_value(response).map_err(|error| format!("cannot print the response: {error}").into())
+}
+
+impl Output {
+    /// Prints a row for each element of a list. A column has a heading and the name of a member. An empty list prints nothing.
+    pub(crate) fn rows<const N: usize>(
+        self,
+        list: &[impl Serialize],
+        columns: [(&str, &str); N],
+    ) -> Result<(), Failure> {
+        let json = to_json(&list)?;
+        let row = |element: &Value| columns.map(|(_, name)| cell(name, &element[name]));
+        let headings = (!list.is_empty()).then(|| columns.map(|(heading, _)| heading.to_owned()));
+        let rows: Vec<_> = headings.into_iter().chain(json.as_array().into_iter().flatten().map(row)).collect();
+        self.show(&json, &table(&rows))
+    }
+
+    /// Prints a row for each member of an object, apart from the text of a schema.
+    pub(crate) fn members(self, object: &impl Serialize) -> Result<(), Failure> {
+        let json = to_json(object)?;
+        self.show(&json, &members(&json))
+    }
+}
+
+pub(crate) fn members(object: &Value) -> String {
+    let members = object.as_object().into_iter().flatten().filter(|(name, _)| *name != "schema");
+    table(&members.map(|(name, value)| [plain(&name.as_str().into()), cell(name, value)]).collect::<Vec<_>>())
+}
+
+fn cell(name: &str, value: &Value) -> String {
+    value.as_u64().filter(|_| TIMES.contains(&name)).and_then(date_time).unwrap_or_else(|| plain(value))
+}

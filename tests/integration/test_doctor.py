@@ -1,0 +1,160 @@
+"""`registrar doctor` against a sound server, and against fronts that are wrong in one way each."""
+import contextlib
+import http.client
+import http.server
+import json
+import socket
+import threading
+from urllib.parse import unquote
+
+import pytest
+
+from serve.access.workplace import Certificate
+from serve.http_client import Http
+
+WRITES = ["write latency", "read-your-writes", "encoded subjects", "large schema", "gzip", "concurrency", "clean-up"]
+
+
+@pytest.fixture
+def doctor(registrar):
+    def run(url, *flags, env=None):
+        done = registrar("doctor", url, "--output", "json", "--retries", "0", *flags, env=env)
+        return done.returncode, {check["check"]: check for check in json.loads(done.stdout)}
+
+    return run
+
+
+@pytest.fixture
+def front():
+    """Starts a server that answers with what `answer(method, path, headers, body)` returns: status, headers and body."""
+    with contextlib.ExitStack() as running:
+
+        def start(answer):
+            class Front(http.server.BaseHTTPRequestHandler):
+                def do_GET(self):
+                    sent = self.rfile.read(int(self.headers["Content-Length"] or 0))
+                    status, headers, body = answer(self.command, self.path, dict(self.headers), sent)
+                    self.send_response(status)
+                    for name, value in headers.items():
+                        if name.lower() != "content-length":
+                            self.send_header(name, value)
+                    self.end_headers()
+                    self.wfile.write(body)
+
+                do_POST = do_DELETE = do_GET
+
+                def log_message(self, *_):
+                    pass
+
+            server = running.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Front))
+            server.socket.listen(64)
+            threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+            running.callback(server.shutdown)
+            return f"http://127.0.0.1:{server.server_port}"
+
+        yield start
+
+
+def forward(server, method, path, headers, body):
+    with contextlib.closing(http.client.HTTPConnection(server.address)) as connection:
+        connection.request(method, path, body or None, headers)
+        response = connection.getresponse()
+        return response.status, dict(response.getheaders()), response.read()
+
+
+def statuses(checks, *wanted):
+    return [name for name, check in checks.items() if check["status"] in wanted]
+
+
+def is_empty(server):
+    wire = Http(server.url)
+    return (wire.get("/subjects?subjectPrefix=:*:&deleted=true").json, wire.get("/contexts").json) == ([], ["."])
+
+
+def test_by_default_it_only_reads(serve, doctor, front):
+    server, methods = serve(), set()
+    status, checks = doctor(front(lambda method, *rest: methods.add(method) or forward(server, method, *rest)))
+    assert (status, methods) == (0, {"GET"})
+    assert statuses(checks, "ok") == ["reachability", "registry", "rights", "paths", "read latency"]
+    assert statuses(checks, "warning") == ["credentials"]
+
+
+@pytest.mark.parametrize("is_table", [False, True])
+def test_it_removes_what_it_writes(is_table, serve, doctor, request):
+    server = serve("--table", "doctor", "--create-table", "--endpoint", request.getfixturevalue("dynamodb")) if is_table else serve()
+    status, checks = doctor(server.url, "--write")
+    assert (status, statuses(checks, "ok")[-len(WRITES):]) == (0, WRITES), checks
+    assert is_empty(server)
+
+
+def test_tls_credentials_and_roles(serve, doctor, registrar, tmp_path):
+    with contextlib.chdir(tmp_path):
+        Certificate("server", Certificate("ca"))
+    keys = {role: {"REGISTRAR_API_KEY": registrar("keys", "create", "--data", "data", "--principal", role, "--role", role).stdout.strip()}
+            for role in ("developer", "operator")}
+    url = serve("--data", tmp_path / "data", "--tls-cert", tmp_path / "server.pem", "--tls-key", tmp_path / "server.key").url
+    status, checks = doctor(url)
+    assert (status, statuses(checks, "failed")) == (6, ["TLS"]) and "--ca-file" in checks["TLS"]["likelyCause"]
+    status, checks = doctor(url, "--ca-file", "ca.pem")
+    assert (status, statuses(checks, "failed")) == (5, ["credentials"]) and "keys create" in checks["credentials"]["likelyCause"]
+    status, checks = doctor(url, "--ca-file", "ca.pem", "--write", env=keys["developer"])
+    assert (status, statuses(checks, "failed")) == (5, ["writes"]) and "may read, register;" in checks["rights"]["detail"]
+    status, checks = doctor(url, "--ca-file", "ca.pem", "--write", env=keys["operator"])
+    assert (status, statuses(checks, "ok")) == (0, list(checks)), checks
+
+
+@pytest.mark.parametrize(("status", "body", "cause", "exit_status"), [
+    (403, {"Message": "User: anonymous is not authorized to perform: execute-api:Invoke on resource: *"}, "the fence", 5),
+    (403, {"message": "Missing Authentication Token"}, "the front", 5),
+    (403, {"message": "Credential should be scoped to a valid region."}, "the region", 5),
+    (502, {"message": "Internal server error"}, "the function", 6),
+    (500, {"error_code": 50001, "message": "Error in the backend datastore"}, "the role or the region", 6),
+    (200, "<html>\x1b[2J", "the URL", 3),
+])
+def test_a_refusal_gets_its_likely_cause(status, body, cause, exit_status, doctor, front):
+    seen, checks = doctor(front(lambda *_: (status, {}, (body if isinstance(body, str) else json.dumps(body)).encode())))
+    assert seen == exit_status and checks["registry"]["likelyCause"].startswith(cause + ":"), checks
+    assert statuses(checks, "left out")[-1] == "the other checks"
+
+
+def test_a_closed_port(doctor):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        status, checks = doctor(f"http://127.0.0.1:{closed.getsockname()[1]}")
+    assert status == 6 and "nothing listens" in checks["reachability"]["likelyCause"]
+
+
+def test_a_front_that_decodes_slashes(serve, doctor, front):
+    server = serve()
+    url = front(lambda method, path, *rest: forward(server, method, path.replace("%2F", unquote("%2F")), *rest))
+    status, checks = doctor(url, "--write")
+    assert (status, statuses(checks, "failed")) == (3, ["paths", "encoded subjects"]) and is_empty(server), checks
+
+
+def test_a_front_that_reads_gzip_as_text(serve, doctor, front):
+    server = serve()
+
+    def as_text(*request):
+        status, headers, body = forward(server, *request)
+        return status, headers, body.decode(errors="replace").encode()
+
+    status, checks = doctor(front(as_text), "--write")
+    assert (status, statuses(checks, "failed")) == (3, ["gzip"]) and "binary media type" in checks["gzip"]["likelyCause"]
+
+
+def test_a_front_with_a_cache(serve, doctor, front):
+    server, cache = serve(), {}
+
+    def cached(method, path, *rest):
+        response = forward(server, method, path, *rest)
+        return cache.setdefault(path, response) if path.endswith("/latest") else response
+
+    status, checks = doctor(front(cached), "--write")
+    assert (status, statuses(checks, "failed")) == (3, ["read-your-writes"]) and is_empty(server)
+
+
+def test_a_read_only_registry(serve, doctor):
+    server = serve()
+    assert Http(server.url).put("/mode/:.__GLOBAL:", {"mode": "READONLY"}).status == 200
+    status, checks = doctor(server.url, "--write")
+    assert (status, statuses(checks, "failed")) == (1, ["write latency"]) and "read-only" in checks["write latency"]["likelyCause"]
