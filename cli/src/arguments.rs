@@ -7,6 +7,7 @@ use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use registrar_server::{Configuration, DataPlace, Environment, ServeOptions};
 use std::ffi::OsString;
+use std::io::Write;
 
 /// A checked command line.
 #[derive(Debug)]
@@ -47,7 +48,16 @@ enum Command {
 
 /// Reads the command line and the environment. Ends the process with status 2, or 0 for help and version.
 pub(crate) fn parse() -> Arguments {
-    checked(std::env::args_os(), &std::env::vars_os().collect()).unwrap_or_else(|error| error.exit())
+    checked(std::env::args_os(), &std::env::vars_os().collect()).unwrap_or_else(|error| exit(&error))
+}
+
+/// The message may quote an argument, such as a file name with control characters.
+fn exit(error: &clap::Error) -> ! {
+    if !error.use_stderr() {
+        error.exit();
+    }
+    let _ = std::io::stderr().write_all(registrar_text::printable(&error.to_string()).as_bytes());
+    std::process::exit(error.exit_code())
 }
 
 fn checked(arguments: impl IntoIterator<Item = OsString>, environment: &Environment) -> Result<Arguments, clap::Error> {

@@ -2,8 +2,9 @@
 
 use crate::failure::Failure;
 use clap::ValueEnum;
+use registrar_text::printable;
 use serde_json::Value;
-use std::io::Write;
+use std::io::{IsTerminal, Write};
 use time::OffsetDateTime;
 
 pub(crate) use registrar_client::plain;
@@ -19,8 +20,8 @@ impl Output {
     /// Prints an answer of the registry, or its text for people. A failure counts, since a new key is shown only once.
     pub(crate) fn print(self, answer: &Value, text: &str) -> Result<(), Failure> {
         let written = match self {
-            Self::Table => writeln!(std::io::stdout(), "{text}"),
-            Self::Json => writeln!(std::io::stdout(), "{answer:#}"),
+            Self::Table => writeln!(std::io::stdout(), "{}", printable(text)),
+            Self::Json => writeln!(std::io::stdout(), "{}", printable(&format!("{answer:#}"))),
         };
         written.map_err(|error| format!("cannot print the answer: {error}").into())
     }
@@ -37,13 +38,29 @@ impl Output {
         match self {
             Self::Table if text.is_empty() => Ok(()),
             Self::Table => write_out(format!("{text}\n").as_bytes()),
-            Self::Json => write_out(format!("{answer:#}\n").as_bytes()),
+            Self::Json => write_out(printable(&format!("{answer:#}\n")).as_bytes()),
+        }
+    }
+
+    /// Like [`Self::show`], for a text with colours. The caller has passed all that it quotes through [`lines`].
+    pub(crate) fn show_coloured(self, answer: &Value, text: &str) -> Result<(), Failure> {
+        match self {
+            Self::Table if !text.is_empty() => write_unescaped(format!("{text}\n").as_bytes()),
+            _ => self.show(answer, text),
         }
     }
 }
 
-/// Writes to stdout. A reader that has seen enough, such as `head`, is no failure.
+/// Writes to stdout. A file gets the exact bytes, and a terminal no control characters.
 pub(crate) fn write_out(bytes: &[u8]) -> Result<(), Failure> {
+    if std::io::stdout().is_terminal() {
+        return write_unescaped(printable(&String::from_utf8_lossy(bytes)).as_bytes());
+    }
+    write_unescaped(bytes)
+}
+
+/// A reader that has seen enough, such as `head`, is no failure.
+fn write_unescaped(bytes: &[u8]) -> Result<(), Failure> {
     match std::io::stdout().write_all(bytes) {
         Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
             Err(format!("cannot print the answer: {error}").into())

@@ -16,6 +16,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+const NO_URL: &str = "the URL is not http://HOST or https://HOST, with an optional port and path";
 const DEFAULT_RETRIES: u16 = declared::REGISTRAR_CLIENT_RETRIES.kind.default;
 const DEFAULT_TIMEOUT_SECONDS: u32 = declared::REGISTRAR_CLIENT_TIMEOUT.kind.default;
 
@@ -53,7 +54,7 @@ async fn credentials(profile: &Profile) -> Result<Option<Credentials>, String> {
 }
 
 fn token_source(profile: &Profile) -> Result<TokenSource, String> {
-    let url = checked_url(profile.required(Setting::OauthTokenUrl)?)
+    let url = url_with_query(profile.required(Setting::OauthTokenUrl)?)
         .map_err(|why| format!("{}: {why}", profile.name_of(Setting::OauthTokenUrl)))?;
     warn_if_unencrypted(&url);
     let secret = profile.secret(Setting::OauthClientSecretFile, Setting::OauthClientSecret)?;
@@ -107,12 +108,17 @@ fn client_certificate(profile: &Profile) -> Result<Option<CertifiedKey>, String>
 
 /// Reads an address. The error does not repeat it, since it may have a password.
 pub(super) fn checked_url(text: &str) -> Result<Uri, &'static str> {
+    url_with_query(text).and_then(|url| if url.query().is_none() { Ok(url) } else { Err(NO_URL) })
+}
+
+/// Like [`checked_url`], but keeps a query, as a token endpoint may have one (RFC 6749 §3.2).
+fn url_with_query(text: &str) -> Result<Uri, &'static str> {
     if text.contains('@') {
         return Err("the URL has a user or password; put them into a profile or the environment (see --help)");
     }
-    let is_valid = |url: &Uri| matches!(url.scheme_str(), Some("http" | "https")) && url.query().is_none();
+    let is_valid = |url: &Uri| matches!(url.scheme_str(), Some("http" | "https"));
     let url = text.trim().parse().ok().filter(is_valid);
-    url.ok_or("the URL is not http://HOST or https://HOST, with an optional port and path")
+    url.ok_or(NO_URL)
 }
 
 fn warn_if_unencrypted(url: &Uri) {

@@ -3,7 +3,7 @@
 //! The two are never mixed, so the credentials of one registry do not reach another.
 
 use crate::failure::{Exit, Failure};
-use registrar_identity::read_secret_file;
+use registrar_identity::read_secret_text;
 use registrar_settings::declared;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -119,8 +119,8 @@ impl Profile {
         if !path.exists() {
             return Ok(None);
         }
-        let bytes = read_secret_file(&path).map_err(|why| Exit::Usage.because(why))?;
-        Self::parse(&String::from_utf8_lossy(&bytes), name, path.parent().unwrap_or(&path))
+        let text = read_secret_text(&path).map_err(|why| Exit::Usage.because(why))?;
+        Self::parse(&text, name, path.parent().unwrap_or(&path))
             .map_err(|why| Exit::Usage.because(format!("{}: {why}", path.display())))
     }
 
@@ -137,7 +137,11 @@ impl Profile {
                 .parse()
                 .map_err(|_| format!("{name}.{key} is no setting; docs/guides/command-line.md lists them"))?;
             let value = match value {
-                toml::Value::String(path) if key.ends_with("_file") => folder.join(path).display().to_string(),
+                toml::Value::String(path) if key.ends_with("_file") => {
+                    let path =
+                        registrar_text::expand_home(path.as_ref()).map_err(|why| format!("{name}.{key}: {why}"))?;
+                    folder.join(path).display().to_string()
+                }
                 toml::Value::String(text) => text.clone(),
                 toml::Value::Integer(number) => number.to_string(),
                 _ => return Err(format!("{name}.{key} must be a string or a whole number")),
@@ -153,7 +157,8 @@ impl Profile {
     }
 
     pub(super) fn get(&self, setting: Setting) -> Option<&str> {
-        self.values.get(&setting).map(String::as_str)
+        // A value may come from a secret that was made with `echo`.
+        self.values.get(&setting).map(|value| registrar_text::secret(value))
     }
 
     pub(super) fn required(&self, setting: Setting) -> Result<&str, String> {
@@ -176,7 +181,7 @@ impl Profile {
         if !path.exists() {
             return Err(format!("{} names no file", self.name_of(file)));
         }
-        Ok(Some(String::from_utf8_lossy(&read_secret_file(path)?).trim_end_matches(['\r', '\n']).to_owned()))
+        Ok(Some(registrar_text::secret(&read_secret_text(path)?).to_owned()))
     }
 
     /// Returns the name under which the user sets a value.

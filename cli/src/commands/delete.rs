@@ -67,7 +67,7 @@ fn confirm(what: &str) -> Result<(), Failure> {
     if !std::io::stdin().is_terminal() {
         return Err(Exit::Usage.because("a permanent delete needs --yes if there is no terminal to ask on"));
     }
-    let mut answer = String::new();
+    let (what, mut answer) = (registrar_text::printable_line(what), String::new());
     write!(std::io::stderr(), "Permanently delete {what}? Records may become unreadable. [y/N] ")
         .and_then(|()| std::io::stdin().read_line(&mut answer))
         .map_err(|error| format!("cannot ask: {error}"))?;

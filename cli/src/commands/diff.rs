@@ -51,7 +51,7 @@ impl Diff {
                 values.push(json!({"file": file, "path": path, "aspect": aspect, "old": old, "new": new}));
             }
         }
-        self.sources.server.output.show(&values.into(), &text.join("\n"))?;
+        self.sources.server.output.show_coloured(&values.into(), &text.join("\n"))?;
         if self.exit_code && !text.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
     }
 

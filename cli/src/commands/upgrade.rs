@@ -35,5 +35,6 @@ pub(crate) async fn run(place: DataPlace, configuration: Configuration) -> Resul
         note(&format!("warning: {warning}"));
     }
     // The upgrade goes on, also if stdout is closed.
-    registrar_server::upgrade(&place, |line| drop(writeln!(std::io::stdout(), "{line}"))).await
+    registrar_server::upgrade(&place, |line| drop(writeln!(std::io::stdout(), "{}", registrar_text::printable(line))))
+        .await
 }

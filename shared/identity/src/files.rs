@@ -1,7 +1,7 @@
 //! Files with secrets and certificates.
 
+use registrar_text::{Comments, MAX_BYTES};
 use std::fs::File;
-use std::io::Read;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
@@ -11,38 +11,48 @@ const READABLE_BY_OTHERS: u32 = 0o004;
 
 /// Reads a credential, unless others may read it, or its group or others may write it. The error names the file.
 pub fn read_secret_file(path: &Path) -> Result<Vec<u8>, String> {
-    read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS | READABLE_BY_OTHERS).map(|(bytes, _)| bytes)
+    read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS | READABLE_BY_OTHERS)
+        .map(|(bytes, _)| registrar_text::secret_bytes(&bytes))
+}
+
+/// Like [`read_secret_file`], for a text that may have several lines and comments.
+pub fn read_secret_text(path: &Path) -> Result<String, String> {
+    text_of(path, &read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS | READABLE_BY_OTHERS)?.0)
+}
+
+fn text_of(path: &Path, bytes: &[u8]) -> Result<String, String> {
+    registrar_text::decode(bytes, Comments::Hash).map_err(|error| format!("cannot read {}: {error}", path.display()))
 }
 
 /// Reads keys that encrypt data and let nobody in, unless the group or others may write the file. If others may read it, as
 /// Kubernetes mounts a secret by default, the log gets a warning.
-pub fn read_key_file(path: &Path) -> Result<Vec<u8>, String> {
+pub fn read_key_file(path: &Path) -> Result<String, String> {
     let (bytes, mode) = read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS)?;
     if mode & READABLE_BY_OTHERS != 0 {
         let name = path.display();
         tracing::warn!("other users may read the key file {name} (mode {mode:o}); run: chmod 600 {name}");
     }
-    Ok(bytes)
+    text_of(path, &bytes)
 }
 
 /// Returns the content and the permissions of a file that has none of the `forbidden` permissions.
 fn read_unless(path: &Path, forbidden: u32) -> Result<(Vec<u8>, u32), String> {
     let name = path.display();
     let unreadable = |error| format!("cannot read {name}: {error}");
-    let mut file = File::open(path).map_err(unreadable)?;
+    let file = File::open(path).map_err(unreadable)?;
     let metadata = file.metadata().map_err(unreadable)?;
     // The mode of a pipe, as in `<(command)`, says nothing about who can open it.
     let mode = if metadata.is_file() { metadata.mode() & 0o777 } else { 0 };
     if mode & forbidden != 0 {
         return Err(format!("other users may read or change {name} (mode {mode:o}); run: chmod 600 {name}"));
     }
-    let mut bytes = Vec::new();
-    file.read_to_end(&mut bytes).map_err(unreadable)?;
-    Ok((bytes, mode))
+    Ok((registrar_text::read_bytes(file, MAX_BYTES).map_err(unreadable)?, mode))
 }
 
 pub(crate) fn read_file(path: &Path) -> Result<Vec<u8>, String> {
-    std::fs::read(path).map_err(|error| format!("cannot read {}: {error}", path.display()))
+    registrar_text::read(path, Comments::Hash, MAX_BYTES)
+        .map(String::into_bytes)
+        .map_err(|error| format!("cannot read {}: {error}", path.display()))
 }
 
 /// A value that changes when a file is written, replaced or given other permissions.

@@ -8,7 +8,7 @@ mod htpasswd;
 mod token;
 
 pub use certificate::{CertificateRules, certificate_from_pem};
-pub use files::{FileStamp, read_key_file, read_secret_file};
+pub use files::{FileStamp, read_key_file, read_secret_file, read_secret_text};
 pub use htpasswd::Htpasswd;
 pub use token::{Exchange, Exchanging, Fetch, Fetching, IssuerAnswer, Issuers, SignInAttempt};
 

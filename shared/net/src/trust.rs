@@ -48,7 +48,7 @@ impl Trust {
 pub fn aws_bundle(lookup: impl Fn(&str) -> Option<String>) -> Result<Option<(Vec<u8>, RootCertStore)>, String> {
     let Some(file) = lookup(AWS_CA_BUNDLE).filter(|file| !file.is_empty()) else { return Ok(None) };
     let read = || -> Result<_, Box<dyn Error>> {
-        let pem = std::fs::read(&file)?;
+        let pem = read_pem(file.as_ref())?;
         let roots = roots_in(&pem)?;
         Ok(Some((pem, roots)))
     };
@@ -58,6 +58,11 @@ pub fn aws_bundle(lookup: impl Fn(&str) -> Option<String>) -> Result<Option<(Vec
 /// Returns the message for a certificate of an AWS endpoint that is not accepted.
 pub fn bad_aws_certificate(why: &CertificateError) -> String {
     format!("{BAD_AWS_CERTIFICATE}: {why}; {AWS_CA_BUNDLE} may name a file with the authorities to trust")
+}
+
+/// The text around the blocks of a PEM file may name a CA in any encoding, and is not used.
+fn read_pem(path: &Path) -> std::io::Result<Vec<u8>> {
+    registrar_text::read_latin1(path, registrar_text::MAX_BYTES).map(String::into_bytes)
 }
 
 fn roots_in(pem: &[u8]) -> Result<RootCertStore, Box<dyn Error>> {
@@ -70,7 +75,7 @@ fn roots_in(pem: &[u8]) -> Result<RootCertStore, Box<dyn Error>> {
 
 /// Reads the certificates of a PEM file, at least one.
 pub fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
-    let pem = std::fs::read(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
+    let pem = read_pem(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
     let certificates: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
     certificates
         .ok()

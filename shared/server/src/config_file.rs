@@ -3,35 +3,29 @@
 //! No message quotes a line of the file, which may hold a secret.
 
 use registrar_settings::{About, Commas, Declared, Form, Origin, Readers, Values, declared, nearest};
+use registrar_text::Comments;
 use serde_json::Value;
-use std::fs::File;
-use std::io::Read;
 use std::path::Path;
 use toml::Spanned;
 use toml::de::{DeInteger, DeTable, DeValue};
 
-const MAX_BYTES: usize = 10_000_000;
+const MAX_BYTES: u64 = 10_000_000;
 
 /// Reads the file, and adds a warning for each key that `serve` does not read. An error names file, line and key.
 pub(crate) fn read(path: &Path, warnings: &mut Vec<String>) -> Result<Values, String> {
-    let mut bytes = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(MAX_BYTES as u64 + 1).read_to_end(&mut bytes));
-    read.map_err(|error| format!("cannot read the configuration file {}: {error}", path.display()))?;
-    if bytes.len() > MAX_BYTES {
-        return Err(format!("the configuration file {} has more than {MAX_BYTES} bytes", path.display()));
-    }
-    ConfigFile { path, bytes: bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes) }.values(warnings)
+    let text = registrar_text::read(path, Comments::Hash, MAX_BYTES);
+    let text = text.map_err(|error| format!("cannot read the configuration file {}: {error}", path.display()))?;
+    ConfigFile { path, text: &text }.values(warnings)
 }
 
 struct ConfigFile<'a> {
     path: &'a Path,
-    bytes: &'a [u8],
+    text: &'a str,
 }
 
 impl ConfigFile<'_> {
     fn values(&self, warnings: &mut Vec<String>) -> Result<Values, String> {
-        let not_utf8 = |at| format!("{}: the text is not UTF-8; save the file in that encoding", self.place(at));
-        let text = str::from_utf8(self.bytes).map_err(|error| not_utf8(error.valid_up_to()))?;
+        let text = self.text;
         let table = DeTable::parse(text).map_err(|error| self.syntax_error(text, &error))?;
         let mut values = Values::default();
         for (at, key, value) in entries(table.get_ref()) {
@@ -52,7 +46,7 @@ impl ConfigFile<'_> {
     }
 
     fn place(&self, offset: usize) -> String {
-        let line = self.bytes.get(..offset).unwrap_or(self.bytes).split(|&byte| byte == b'\n').count();
+        let line = self.text.get(..offset).unwrap_or(self.text).split('\n').count();
         format!("{}, line {line}", self.path.display())
     }
 

@@ -116,8 +116,7 @@ fn pages(values: &Values, place: &DataPlace, is_read_only: bool, has_tls: bool) 
 
 /// Reads the file with the keys for sensitive metadata.
 pub fn read_keys(file: &Path) -> Result<Keyring, String> {
-    let text = String::from_utf8(read_key_file(file)?).map_err(|error| error.to_string());
-    text.and_then(|text| parse_key_file(&text)).map_err(|error| format!("key file {}: {error}", file.display()))
+    parse_key_file(&read_key_file(file)?).map_err(|error| format!("key file {}: {error}", file.display()))
 }
 
 pub(crate) async fn accept(

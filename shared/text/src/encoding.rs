@@ -37,7 +37,7 @@ pub(crate) fn decode_latin1(bytes: &[u8]) -> io::Result<String> {
 
 /// Returns one line of a [`TextStream`] without its line end, and without the mark that it has if files were joined.
 pub fn line(bytes: &[u8]) -> io::Result<&str> {
-    refuse_other_formats(bytes)?;
+    check_start(bytes)?;
     let text = str::from_utf8(bytes).map_err(|error| invalid(not_utf8(bytes[error.valid_up_to()])))?;
     Ok(secret(text))
 }
@@ -47,15 +47,25 @@ pub fn secret(text: &str) -> &str {
     text.trim_start_matches(MARK).trim_end_matches(['\n', '\r'])
 }
 
+/// Like [`secret`], for the bytes of a key. Those that are no text only lose one final line feed, since any byte may be a part of them.
+pub fn secret_bytes(bytes: &[u8]) -> Vec<u8> {
+    let converted =
+        || unmarked(bytes).ok().filter(|plain| plain.is_ascii()).and_then(|plain| String::from_utf8(plain).ok());
+    match String::from_utf8(bytes.to_vec()).ok().or_else(converted) {
+        Some(text) => secret(&text).into(),
+        None => bytes.strip_suffix(b"\n").unwrap_or(bytes).to_vec(),
+    }
+}
+
 fn unmarked(bytes: &[u8]) -> io::Result<Vec<u8>> {
     let mut plain = Vec::with_capacity(bytes.len());
     TextStream::new(bytes).read_to_end(&mut plain)?;
-    refuse_other_formats(&plain)?;
+    check_start(&plain)?;
     Ok(plain)
 }
 
-/// Names what is taken for text by mistake. Parsers would report a wrong first character, which nobody can see.
-fn refuse_other_formats(bytes: &[u8]) -> io::Result<()> {
+/// Refuses, by its first bytes, what is taken for text by mistake. Parsers would report a wrong first character, which nobody can see.
+pub fn check_start(bytes: &[u8]) -> io::Result<()> {
     let problem = match bytes {
         [0, 1..=127, 0, 1..=127, ..] | [1..=127, 0, 1..=127, 0, ..] => "it looks like UTF-16 without a byte order mark",
         [b'P', b'K', 3, 4, ..] => "it is a ZIP archive or an office document, not text",
@@ -132,5 +142,11 @@ mod tests {
     #[test]
     fn a_secret_keeps_its_spaces() {
         assert_eq!(secret("\u{feff} a b \r\n"), " a b ");
+    }
+
+    #[test]
+    fn a_binary_secret_is_not_taken_for_text() {
+        assert_eq!(secret_bytes(b"\xff\xfea\0\r\0\n\0"), b"a");
+        assert_eq!(secret_bytes(b"\xff\xfe\x80\x90a\r\n"), b"\xff\xfe\x80\x90a\r");
     }
 }

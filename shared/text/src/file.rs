@@ -16,12 +16,12 @@ pub fn read(path: &Path, comments: Comments, max_bytes: u64) -> io::Result<Strin
 
 /// Like [`read`], for stdin or a file that is open.
 pub fn read_from(reader: impl Read, comments: Comments, max_bytes: u64) -> io::Result<String> {
-    decode(&bounded(reader, max_bytes)?, comments)
+    decode(&read_bytes(reader, max_bytes)?, comments)
 }
 
 /// Like [`read`], for Java's properties, which are ISO 8859-1 unless they are valid UTF-8.
 pub fn read_latin1(path: &Path, max_bytes: u64) -> io::Result<String> {
-    decode_latin1(&bounded(open(path, max_bytes)?, max_bytes)?)
+    decode_latin1(&read_bytes(open(path, max_bytes)?, max_bytes)?)
 }
 
 /// Replaces a leading `~` by the home folder, as a shell would have done if the path were not in a file.
@@ -37,8 +37,8 @@ fn open(path: &Path, max_bytes: u64) -> io::Result<File> {
     if file.metadata()?.len() > max_bytes { Err(too_large(max_bytes)) } else { Ok(file) }
 }
 
-/// Pipes and devices have no length, so the limit is applied while reading too.
-fn bounded(reader: impl Read, max_bytes: u64) -> io::Result<Vec<u8>> {
+/// Reads at most `max_bytes` as they are. Pipes and devices have no length that could be checked before.
+pub fn read_bytes(reader: impl Read, max_bytes: u64) -> io::Result<Vec<u8>> {
     let (mut reader, mut bytes) = (reader.take(max_bytes.saturating_add(1)), Vec::new());
     reader.read_to_end(&mut bytes)?;
     if reader.limit() == 0 { Err(too_large(max_bytes)) } else { Ok(bytes) }

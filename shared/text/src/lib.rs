@@ -11,7 +11,7 @@ mod stream;
 mod terminal;
 
 pub use comments::Comments;
-pub use encoding::{decode, line, secret};
-pub use file::{MAX_BYTES, expand_home, read, read_from, read_latin1};
+pub use encoding::{check_start, decode, line, secret, secret_bytes};
+pub use file::{MAX_BYTES, expand_home, read, read_bytes, read_from, read_latin1};
 pub use stream::TextStream;
 pub use terminal::{printable, printable_line};

@@ -36,7 +36,9 @@ fn issuers(values: &Values) -> Result<Option<Issuers>, SettingError> {
 }
 
 fn file(path: &str) -> Result<String, Why> {
-    std::fs::read_to_string(path).map_err(|error| Some(error.to_string()))
+    // Of these files only a policy has comments.
+    registrar_text::read(path.as_ref(), registrar_text::Comments::Slashes, registrar_text::MAX_BYTES)
+        .map_err(|error| Some(error.to_string()))
 }
 
 fn ranges(text: &str) -> Result<Vec<IpNet>, Why> {

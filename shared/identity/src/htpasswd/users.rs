@@ -1,6 +1,6 @@
 //! The lines of the file, and the check by bcrypt.
 
-use crate::read_secret_file;
+use crate::read_secret_text;
 use bcrypt::HashParts;
 use std::collections::HashMap;
 use std::hint::black_box;
@@ -19,8 +19,7 @@ pub(super) struct Users {
 impl Users {
     /// Reads the file. An error has only the number of a line, which may hold a plain password.
     pub(super) fn read(path: &Path) -> Result<Self, String> {
-        let text =
-            String::from_utf8(read_secret_file(path)?).map_err(|_| format!("{} is not UTF-8", path.display()))?;
+        let text = read_secret_text(path)?;
         let mut users = Self { hashes: HashMap::new(), highest_cost: MIN_COST };
         for (number, line) in (1..).zip(text.lines().map(str::trim)) {
             if !line.is_empty() && !line.starts_with('#') {

@@ -182,8 +182,7 @@ pub(super) fn https_address(text: &str) -> Option<Uri> {
 }
 
 fn secret_in_file(path: &Path) -> Result<KeySource, String> {
-    let bytes = read_secret_file(path)?;
-    key::from_secret(bytes.strip_suffix(b"\n").unwrap_or(&bytes)).map(KeySource::Fixed)
+    key::from_secret(&read_secret_file(path)?).map(KeySource::Fixed)
 }
 
 fn secret_by_arn(arn: &str) -> Result<KeySource, String> {

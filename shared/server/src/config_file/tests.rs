@@ -4,7 +4,10 @@ use super::*;
 
 fn parse(bytes: &[u8]) -> Result<(Values, Vec<String>), String> {
     let mut warnings = Vec::new();
-    Ok((ConfigFile { path: Path::new("etc/r.toml"), bytes }.values(&mut warnings)?, warnings))
+    Ok((
+        ConfigFile { path: Path::new("etc/r.toml"), text: str::from_utf8(bytes).unwrap() }.values(&mut warnings)?,
+        warnings,
+    ))
 }
 
 #[test]
@@ -52,7 +55,6 @@ fn an_error_names_file_line_and_key() {
         (b"local_kms_secret = hunter2", "local_kms_secret is not valid TOML: "),
         (b"search = false", "search is not valid TOML: duplicate key"),
         (b"hunter2", "the text is not valid TOML: "),
-        (b"cluster_id = '\xe9'", "the text is not UTF-8"),
     ] {
         let error = parse(&[&b"search = true\r\n"[..], line].concat()).unwrap_err();
         assert!(error.starts_with(&format!("etc/r.toml, line 2: {expected}")) && !error.contains("hunter2"), "{error}");

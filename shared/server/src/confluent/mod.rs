@@ -114,7 +114,7 @@ fn take_those_of_other_programs(variables: &mut Pending) -> Vec<String> {
 }
 
 fn read_file(file: &str) -> Result<Vec<(String, String)>, String> {
-    let text = std::fs::read_to_string(file).map_err(|error| error.to_string());
+    let text = registrar_text::read_latin1(file.as_ref(), registrar_text::MAX_BYTES).map_err(|error| error.to_string());
     text.and_then(|text| properties::parse(&text)).map_err(|error| format!("--properties {file}: {error}"))
 }
 

@@ -4,6 +4,7 @@ mod background;
 mod confluent;
 mod endpoint;
 mod prometheus;
+mod stderr;
 
 pub(crate) use background::Background;
 
@@ -18,7 +19,7 @@ pub(crate) async fn listen(values: &Values) -> Result<Option<MetricsEndpoint>, S
 
 /// Starts the log. It goes to stderr, because stdout has the ready line.
 pub fn start_log(values: &Values) {
-    let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
+    let lines = tracing_subscriber::fmt::layer().with_writer(|| stderr::PrintableStderr);
     let levels = values.get(&declared::RUST_LOG);
     if values.get(&declared::REGISTRAR_LOG_FORMAT) == "json" {
         registrar_http::start_log(lines.json().with_span_list(false), Some(&levels));

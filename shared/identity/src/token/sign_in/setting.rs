@@ -72,8 +72,7 @@ fn endpoint(member: &str, text: &str) -> Result<Uri, String> {
 }
 
 fn secret_in_file(path: &Path) -> Result<ClientSecret, String> {
-    let bytes = read_secret_file(path)?;
-    match bytes.strip_suffix(b"\n").unwrap_or(&bytes) {
+    match read_secret_file(path)?.as_slice() {
         [] => Err(format!("{} is empty; a public client needs no clientSecretFile", path.display())),
         secret => Ok(ClientSecret::Fixed(secret.to_vec())),
     }
