@@ -3,31 +3,61 @@
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
-use crate::messages::streams::{Input, located, print_line, unfit};
+use crate::output::{note, write_out};
 use clap::{Args, ValueEnum};
-use registrar_client::{Transport, calls};
-use registrar_codecs::{SchemaType, infer};
+use registrar_api::SchemaString;
+use registrar_client::{RegistryClient, Transport, Whole, calls};
+use registrar_codecs::SchemaType;
+use registrar_codecs::infer::{self, Dialect, Inferred, LatestSchema, Samples, TableOptions, TopArray};
+use registrar_text::{Comments, MAX_BYTES, TextStream, printable};
+use serde_json::error::Category;
 use serde_json::{Value, json};
-use std::path::PathBuf;
+use std::fmt::Display;
+use std::fs::File;
+use std::io::{BufRead, BufReader, Read};
+use std::path::{Path, PathBuf};
+
+/// A schema of many types may have a note for each.
+const MAX_NOTES: usize = 100;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar infer samples.json --name com.example.Order"]))]
+#[command(after_help = online(&[
+    "registrar infer samples.json --name com.example.Order",
+    "registrar infer --columns orders.sql --map-type hstore=string",
+    "registrar infer message.json --extend orders-value --register",
+]))]
 pub(crate) struct Infer {
     /// Files with one JSON sample after another; - is stdin
     #[arg(value_name = "FILE", default_value = "-")]
     files: Vec<PathBuf>,
+    /// The files have JSON arrays, whose items are the samples
+    #[arg(long)]
+    items: bool,
     /// The language of the schema
     #[arg(long = "type", default_value = "avro", ignore_case = true)]
     language: Language,
     /// The full name of the record, or the title of the JSON Schema
     #[arg(long, default_value = infer::DEFAULT_NAME)]
     name: String,
-    /// Make an Avro schema from a table: CSV with name, type and nullable of each column
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["files", "language"])]
+    /// Make an Avro schema from a table: CREATE TABLE, or its columns as CSV or as psql and mysql print them
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["files", "language", "items"])]
     columns: Option<PathBuf>,
-    /// Register the schema, unless the subject has an equal one
+    /// The table to read, if the file describes several
+    #[arg(long, value_name = "NAME", requires = "columns")]
+    from_table: Option<String>,
+    /// The database of the table, for types such as timestamp and numeric whose meaning differs
+    #[arg(long, ignore_case = true, requires = "columns")]
+    dialect: Option<Database>,
+    /// Use an Avro type, as a name or in JSON, or another SQL type for an SQL type; may be repeated
+    #[arg(long, value_name = "SQL=TYPE", requires = "columns", value_parser = mapping)]
+    map_type: Vec<(String, String)>,
+    /// Start from the latest version of this subject, and add new fields as optional ones
+    #[arg(long, value_name = "SUBJECT", conflicts_with_all = ["language", "name"])]
+    extend: Option<String>,
+    /// Register the schema, unless the subject has an equal one [default: the subject of --extend]
     #[arg(long, value_name = "SUBJECT")]
-    register: Option<String>,
+    #[expect(clippy::option_option, reason = "clap's type for a flag whose value may be left out")]
+    register: Option<Option<String>>,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -38,32 +68,123 @@ enum Language {
     Json,
 }
 
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Database {
+    #[value(alias = "postgres")]
+    Postgresql,
+    Mysql,
+    Snowflake,
+    Bigquery,
+}
+
+fn mapping(text: &str) -> Result<(String, String), &'static str> {
+    let (sql, wanted) = text.split_once('=').ok_or("not SQL=TYPE, such as hstore=string")?;
+    Ok((sql.trim().to_owned(), wanted.trim().to_owned()))
+}
+
+/// A schema with its references, as a request has them.
+struct Made {
+    schema_type: SchemaType,
+    text: String,
+    references: Value,
+    notes: Vec<String>,
+}
+
 impl Infer {
     pub(crate) async fn run(self) -> Result<(), Failure> {
+        let unnamed = || Exit::Usage.because("--register needs a subject, unless --extend names one");
+        let target =
+            self.register.as_ref().map(|subject| subject.as_ref().or(self.extend.as_ref()).ok_or_else(unnamed));
+        let target = target.transpose()?;
+        let (made, client) = match &self.extend {
+            Some(subject) => {
+                let client = self.server.open().await?;
+                (self.extended(&client, subject).await?, Some(client))
+            }
+            None => (self.inferred()?, None),
+        };
+        made.notes.iter().take(MAX_NOTES).for_each(|text| note(text));
+        if made.notes.len() > MAX_NOTES {
+            note(&format!("{} more notes are left out", made.notes.len() - MAX_NOTES));
+        }
+        let Some(subject) = target else { return write_out(format!("{}\n", printable(&made.text)).as_bytes()) };
+        let mut body = json!({"schemaType": made.schema_type.name(), "schema": made.text});
+        if !made.references.is_null() {
+            body["references"] = made.references;
+        }
+        let client = if let Some(client) = client { client } else { self.server.open().await? };
+        self.register(&client, subject, body).await
+    }
+
+    fn inferred(&self) -> Result<Made, Failure> {
         let schema_type = match self.language {
             Language::Avro => SchemaType::Avro,
             Language::Json => SchemaType::Json,
         };
-        let schema = self.schema(schema_type)?;
-        let Some(subject) = &self.register else { return print_line(format_args!("{schema:#}")) };
-        self.register(subject, json!({"schemaType": schema_type.name(), "schema": schema.to_string()})).await
+        let Inferred { schema, notes, .. } = match &self.columns {
+            Some(file) => self.table(file, &self.name)?,
+            None => self.samples(schema_type)?.schema(&self.name).map_err(unfit)?,
+        };
+        Ok(Made { schema_type, text: format!("{schema:#}"), references: Value::Null, notes })
     }
 
-    fn schema(&self, schema_type: SchemaType) -> Result<Value, Failure> {
-        if let Some(file) = &self.columns {
-            let mut input = Input::open(file)?;
-            let schema = infer::from_table(&self.name, &String::from_utf8_lossy(&input.all()?));
-            return schema.map_err(|error| located(input.name, &unfit(error)));
-        }
-        let mut samples = Vec::new();
+    async fn extended(&self, client: &RegistryClient, subject: &str) -> Result<Made, Failure> {
+        let Whole { typed, mut json }: Whole<SchemaString<'static>> =
+            client.schema(calls::version(subject, "latest").read_as()).await?;
+        let language = &typed.schema_type;
+        let schema_type =
+            SchemaType::parse(language).filter(|&known| known != SchemaType::Protobuf).ok_or_else(|| {
+                unfit(format_args!("{subject} is {language}, and only Avro and JSON Schema can be extended"))
+            })?;
+        let latest = LatestSchema { schema_type, text: &typed.schema };
+        let extended = match &self.columns {
+            Some(file) => latest.with_table(&self.table(file, "Column")?),
+            None => latest.with_samples(&self.samples(schema_type)?),
+        };
+        let extended = extended.map_err(|error| unfit(format_args!("{subject}: {error}")))?;
+        Ok(Made { schema_type, text: extended.text, references: json["references"].take(), notes: extended.notes })
+    }
+
+    fn table(&self, file: &Path, record: &str) -> Result<Inferred, Failure> {
+        let (name, input) = open(file)?;
+        let text = registrar_text::read_bytes(input, MAX_BYTES).and_then(|bytes| description(&bytes));
+        let text = text.map_err(|error| format!("{name}: {error}"))?;
+        let mut options = TableOptions::default();
+        options.table.clone_from(&self.from_table);
+        options.types.clone_from(&self.map_type);
+        options.dialect = self.dialect.map(|database| match database {
+            Database::Postgresql => Dialect::PostgreSql,
+            Database::Mysql => Dialect::MySql,
+            Database::Snowflake => Dialect::Snowflake,
+            Database::Bigquery => Dialect::BigQuery,
+        });
+        infer::from_table_with(record, &text, &options).map_err(|error| unfit(format_args!("{name}: {error}")))
+    }
+
+    fn samples(&self, schema_type: SchemaType) -> Result<Samples, Failure> {
+        let mut samples = Samples::new(schema_type).map_err(unfit)?;
         for file in &self.files {
-            samples.extend(Input::open(file)?.values().collect::<Result<Vec<_>, _>>()?);
+            let (name, input) = open(file)?;
+            let mut text = TextStream::new(input);
+            text.fill_buf().and_then(registrar_text::check_start).map_err(|error| format!("{name}: {error}"))?;
+            // The parser reads byte by byte, which only a `BufReader` does without a call for each.
+            let read = samples.read(BufReader::new(text), if self.items { TopArray::Items } else { TopArray::Sample });
+            read.map_err(|error| match error.classify() {
+                Category::Io => format!("{name}: {error}").into(),
+                Category::Data => unfit(format_args!("{name}: {error}")),
+                _ if error.to_string().starts_with("invalid unicode") => {
+                    format!("{name}: line {} is not UTF-8; save the file as UTF-8", error.line()).into()
+                }
+                Category::Syntax | Category::Eof => format!("{name}: not JSON: {error}").into(),
+            })?;
         }
-        infer::from_samples(schema_type, &self.name, &samples).map_err(unfit)
+        if samples.has_array() && !self.items {
+            note("an array is taken as one sample; with --items, each of its items is one");
+        }
+        Ok(samples)
     }
 
-    async fn register(&self, subject: &str, body: Value) -> Result<(), Failure> {
-        let client = self.server.open().await?;
+    async fn register(&self, client: &RegistryClient, subject: &str, body: Value) -> Result<(), Failure> {
         let look_up = async || {
             client
                 .call(calls::look_up(subject, body.clone()).whole())
@@ -81,4 +202,28 @@ impl Infer {
         let text = format!("{subject}: version {version}, id {id}, {}", if is_new { "new" } else { "unchanged" });
         self.server.output.print(&json!({"subject": subject, "version": version, "id": id, "new": is_new}), &text)
     }
+}
+
+/// Opens a file, or stdin for `-`, and returns it with its name.
+fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
+    if path == Path::new("-") {
+        return Ok(("stdin".to_owned(), Box::new(std::io::stdin())));
+    }
+    let name = path.display().to_string();
+    let file = File::open(path).map_err(|error| format!("{name}: {error}"))?;
+    Ok((name, Box::new(file)))
+}
+
+/// Spreadsheets save CSV in the code page of the system. Only ASCII reaches the schema, so the other letters need not be right.
+fn description(bytes: &[u8]) -> std::io::Result<String> {
+    let mut unmarked = Vec::new();
+    TextStream::new(bytes).read_to_end(&mut unmarked)?;
+    registrar_text::check_start(&unmarked)?;
+    let text =
+        String::from_utf8(unmarked).unwrap_or_else(|error| error.as_bytes().iter().copied().map(char::from).collect());
+    registrar_text::decode(text.as_bytes(), Comments::None)
+}
+
+fn unfit(problem: impl Display) -> Failure {
+    Exit::Finding.because(problem.to_string())
 }

@@ -53,4 +53,7 @@ pub struct InferredSchema<'a> {
     pub schema_type: Text<'a>,
     /// The text.
     pub schema: Text<'a>,
+    /// One sentence for each guess, such as a map in place of a record. A registration ignores them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
 }

@@ -49,12 +49,20 @@ impl Codecs for AllCodecs {
         decode(schema, Frame::bare(payload, message_type))
     }
 
-    fn infer(&self, schema_type: SchemaType, name: Option<&str>, samples: &[Value]) -> Result<Value, String> {
-        in_words(infer::from_samples(schema_type, name.unwrap_or(DEFAULT_NAME), samples))
+    fn infer(
+        &self,
+        schema_type: SchemaType,
+        name: Option<&str>,
+        samples: &[Value],
+    ) -> Result<(Value, Vec<String>), String> {
+        let mut seen = in_words(infer::Samples::new(schema_type))?;
+        in_words(samples.iter().try_for_each(|sample| seen.add(sample)))?;
+        in_words(seen.schema(name.unwrap_or(DEFAULT_NAME))).map(|made| (made.schema, made.notes))
     }
 
-    fn infer_table(&self, name: Option<&str>, description: &str) -> Result<Value, String> {
-        in_words(infer::from_table(name.unwrap_or(DEFAULT_NAME), description))
+    fn infer_table(&self, name: Option<&str>, description: &str) -> Result<(Value, Vec<String>), String> {
+        let made = infer::from_table_with(name.unwrap_or(DEFAULT_NAME), description, &infer::TableOptions::default());
+        in_words(made).map(|made| (made.schema, made.notes))
     }
 }
 

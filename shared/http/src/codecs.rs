@@ -63,9 +63,14 @@ pub trait Codecs: fmt::Debug + Sync {
         message_type: Option<&str>,
     ) -> Result<(Value, Option<String>), String>;
 
-    /// Returns a schema that the samples fit.
-    fn infer(&self, schema_type: SchemaType, name: Option<&str>, samples: &[Value]) -> Result<Value, String>;
+    /// Returns a schema that the samples fit, and a note on each guess.
+    fn infer(
+        &self,
+        schema_type: SchemaType,
+        name: Option<&str>,
+        samples: &[Value],
+    ) -> Result<(Value, Vec<String>), String>;
 
-    /// Returns the Avro schema of a table.
-    fn infer_table(&self, name: Option<&str>, description: &str) -> Result<Value, String>;
+    /// Returns the Avro schema of a table, and a note on each guess.
+    fn infer_table(&self, name: Option<&str>, description: &str) -> Result<(Value, Vec<String>), String>;
 }

@@ -1,16 +1,19 @@
 //! An Avro schema from samples.
 
-use super::observed::{JsonKind, Observed, one_or_list};
+use super::Inferred;
+use super::observed::{JsonKind, Observed, count_type, one_or_list, shown};
 use crate::error::{CodecError, Result};
 use crate::limits::MAX_NAME_BYTES;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 
-const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
+pub(super) const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
 
-pub(super) fn schema(name: &str, samples: &[&Value]) -> Result<Value> {
+pub(super) fn schema(name: &str, top: &Observed) -> Result<Inferred> {
     check_full_name(name)?;
-    Inference::default().type_of(name, samples, false)
+    let mut inference = Inference::default();
+    let schema = inference.type_of(name, "", top, false)?;
+    Ok(Inferred { schema, notes: inference.notes })
 }
 
 pub(super) fn is_name(name: &str) -> bool {
@@ -38,49 +41,75 @@ pub(super) fn record(name: &str, fields: Vec<Value>) -> Value {
     Value::from_iter([("type", "record".into()), ("name", name.into()), ("fields", Value::Array(fields))])
 }
 
+/// Returns the type as a union that begins with `null`.
+pub(super) fn nullable(of: Value) -> Value {
+    let branches = if let Value::Array(branches) = of { branches } else { vec![of] };
+    one_or_list(["null".into()].into_iter().chain(branches.into_iter().filter(|branch| branch != "null")).collect())
+}
+
 #[derive(Default)]
-struct Inference {
+pub(super) struct Inference {
     types: usize,
-    records: HashSet<String>,
+    /// The names that are taken.
+    pub(super) records: HashSet<String>,
+    pub(super) notes: Vec<String>,
 }
 
 impl Inference {
     /// A record at this place gets `name`, which is made of its path, so that it stays when other records appear.
-    fn type_of(&mut self, name: &str, values: &[&Value], is_optional: bool) -> Result<Value> {
-        let mut observed = Observed::of(values, &mut self.types)?;
-        if is_optional || values.is_empty() {
-            observed.kinds.insert(JsonKind::Null);
+    pub(super) fn type_of(&mut self, name: &str, path: &str, observed: &Observed, is_optional: bool) -> Result<Value> {
+        count_type(&mut self.types)?;
+        let mut kinds = observed.kinds();
+        if kinds.iter().all(|&kind| kind == JsonKind::Null) {
+            self.notes.push(format!("{} has no value but null, so its type is null", shown(path)));
         }
-        observed.kinds.iter().map(|kind| self.branch(*kind, name, &observed)).collect::<Result<_>>().map(one_or_list)
+        if is_optional || kinds.is_empty() {
+            kinds.insert(JsonKind::Null);
+        }
+        kinds.into_iter().map(|kind| self.branch(kind, name, path, observed)).collect::<Result<_>>().map(one_or_list)
     }
 
-    fn branch(&mut self, kind: JsonKind, name: &str, observed: &Observed<'_>) -> Result<Value> {
-        Ok(match kind {
-            JsonKind::Null => "null".into(),
-            JsonKind::Boolean => "boolean".into(),
-            JsonKind::String => "string".into(),
-            JsonKind::Integer => "long".into(),
-            JsonKind::Number => "double".into(),
-            JsonKind::Array => {
-                json!({"type": "array", "items": self.type_of(&format!("{name}_item"), &observed.items, false)?})
+    fn branch(&mut self, kind: JsonKind, name: &str, path: &str, observed: &Observed) -> Result<Value> {
+        let inner = format!("{path}/*");
+        Ok(match (kind, &observed.map) {
+            (JsonKind::Null | JsonKind::Boolean | JsonKind::String, _) => kind.name().into(),
+            (JsonKind::Integer, _) => "long".into(),
+            (JsonKind::Number, _) => {
+                if observed.has_large_number {
+                    self.notes.push(format!("{} is a double, which rounds its numbers above 2^53", shown(path)));
+                }
+                "double".into()
             }
-            JsonKind::Object if observed.members.keys().copied().all(is_name) => self.record(name, observed)?,
-            JsonKind::Object => {
-                let values: Vec<_> = observed.members.values().flatten().copied().collect();
-                json!({"type": "map", "values": self.type_of(&format!("{name}_value"), &values, false)?})
+            (JsonKind::Array, _) => {
+                let none = Observed::default();
+                let items = observed.items.as_deref().unwrap_or(&none);
+                json!({"type": "array", "items": self.type_of(&format!("{name}_item"), &inner, items, false)?})
+            }
+            (JsonKind::Object, None) => self.record(name, path, observed)?,
+            (JsonKind::Object, Some((key, values))) => {
+                self.notes
+                    .push(format!("{} is a map and not a record, because {key:?} is no name in Avro", shown(path)));
+                json!({"type": "map", "values": self.type_of(&format!("{name}_value"), &inner, values, false)?})
             }
         })
     }
 
-    fn record(&mut self, name: &str, observed: &Observed<'_>) -> Result<Value> {
-        let mut name = name.to_owned();
-        while !self.records.insert(name.clone()) {
-            name.push('_');
-        }
+    fn record(&mut self, name: &str, path: &str, observed: &Observed) -> Result<Value> {
+        let name = unused_name(name, &mut self.records);
         check_full_name(&name)?;
-        let fields = observed.members.iter().map(|(member, values)| {
-            Ok(field(member, self.type_of(&format!("{name}_{member}"), values, values.len() < observed.objects)?))
+        let fields = observed.members.iter().map(|(key, member)| {
+            let is_optional = !observed.always_has(member);
+            Ok(field(key, self.type_of(&format!("{name}_{key}"), &format!("{path}/{key}"), member, is_optional)?))
         });
         Ok(record(&name, fields.collect::<Result<_>>()?))
     }
+}
+
+/// Takes `name`, with underscores added until it is new.
+pub(super) fn unused_name(name: &str, taken: &mut HashSet<String>) -> String {
+    let mut name = name.to_owned();
+    while !taken.insert(name.clone()) {
+        name.push('_');
+    }
+    name
 }

@@ -1,39 +1,30 @@
 //! A JSON Schema from samples.
 
-use super::observed::{JsonKind, Observed, one_or_list};
+use super::Inferred;
+use super::observed::{JsonKind, Observed, count_type, one_or_list};
 use crate::error::Result;
 use serde_json::{Value, json};
 
-pub(super) fn schema(title: &str, samples: &[&Value]) -> Result<Value> {
-    described(json!({"$schema": "http://json-schema.org/draft-07/schema#", "title": title}), samples, &mut 0)
+pub(super) fn schema(title: &str, top: &Observed) -> Result<Inferred> {
+    let schema = described(json!({"$schema": "http://json-schema.org/draft-07/schema#", "title": title}), top, &mut 0)?;
+    Ok(Inferred { schema, notes: Vec::new() })
 }
 
 /// Adds to `schema` the keywords that describe the values.
-fn described(mut schema: Value, values: &[&Value], types: &mut usize) -> Result<Value> {
-    let Observed { kinds, items, members, objects } = Observed::of(values, types)?;
-    schema["type"] = one_or_list(kinds.into_iter().map(|kind| name(kind).into()).collect());
-    if !items.is_empty() {
-        schema["items"] = described(json!({}), &items, types)?;
+pub(super) fn described(mut schema: Value, observed: &Observed, types: &mut usize) -> Result<Value> {
+    count_type(types)?;
+    let Observed { items, members, .. } = observed;
+    schema["type"] = one_or_list(observed.kinds().into_iter().map(|kind| kind.name().into()).collect());
+    if let Some(items) = items {
+        schema["items"] = described(json!({}), items, types)?;
     }
-    if objects > 0 {
-        let properties = members.iter().map(|(name, values)| Ok((*name, described(json!({}), values, types)?)));
+    if observed.kinds().contains(&JsonKind::Object) {
+        let properties = members.iter().map(|(name, member)| Ok((name.as_str(), described(json!({}), member, types)?)));
         schema["properties"] = properties.collect::<Result<_>>()?;
         schema["required"] =
-            members.iter().filter(|(_, values)| values.len() == objects).map(|(name, _)| *name).collect();
+            members.iter().filter(|(_, member)| observed.always_has(member)).map(|(name, _)| name.as_str()).collect();
         // A new optional property is backward compatible only for a closed object.
         schema["additionalProperties"] = false.into();
     }
     Ok(schema)
-}
-
-fn name(kind: JsonKind) -> &'static str {
-    match kind {
-        JsonKind::Null => "null",
-        JsonKind::Boolean => "boolean",
-        JsonKind::String => "string",
-        JsonKind::Integer => "integer",
-        JsonKind::Number => "number",
-        JsonKind::Array => "array",
-        JsonKind::Object => "object",
-    }
 }

@@ -15,15 +15,17 @@
 //! ```
 
 mod avro;
+mod extend;
 mod json;
 mod observed;
-mod sql_type;
+mod samples;
 mod table;
 
-pub use table::from_table;
+pub use extend::{Extended, LatestSchema};
+pub use samples::{Samples, TopArray};
+pub use table::{Dialect, TableOptions, from_table, from_table_with};
 
-use crate::error::{CodecError, Result};
-use crate::limits::children;
+use crate::error::Result;
 use registrar_model::SchemaType;
 use serde_json::Value;
 
@@ -34,27 +36,20 @@ pub const MAX_SAMPLE_DEPTH: usize = 30;
 /// Most types in an inferred schema, and most columns of a table.
 pub const MAX_TYPES: usize = 10_000;
 
-/// Returns an Avro or JSON Schema that every sample fits. `name` is the full name of the record, or the title.
-pub fn from_samples(schema_type: SchemaType, name: &str, samples: &[Value]) -> Result<Value> {
-    if samples.is_empty() {
-        return Err(CodecError::new("there are no samples"));
-    }
-    if let Some(index) = samples.iter().position(|sample| is_deeper(sample, MAX_SAMPLE_DEPTH)) {
-        return Err(CodecError::new(format_args!(
-            "sample {} is nested more than {MAX_SAMPLE_DEPTH} levels deep",
-            index + 1
-        )));
-    }
-    let samples: Vec<_> = samples.iter().collect();
-    match schema_type {
-        SchemaType::Avro => avro::schema(name, &samples),
-        SchemaType::Json => json::schema(name, &samples),
-        SchemaType::Protobuf => {
-            Err(CodecError::new("samples do not tell the field numbers of Protobuf; use AVRO or JSON"))
-        }
-    }
+/// A schema, and what its user should know about it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Inferred {
+    /// The schema.
+    pub schema: Value,
+    /// One sentence for each choice that the input left open.
+    pub notes: Vec<String>,
 }
 
-fn is_deeper(value: &Value, levels: usize) -> bool {
-    children(value).any(|child| levels == 0 || is_deeper(child, levels - 1))
+/// Returns an Avro or JSON Schema that every sample fits. `name` is the full name of the record, or the title. [`Samples`] also
+/// gives the notes, and reads streams.
+pub fn from_samples(schema_type: SchemaType, name: &str, samples: &[Value]) -> Result<Value> {
+    let mut seen = Samples::new(schema_type)?;
+    samples.iter().try_for_each(|sample| seen.add(sample))?;
+    Ok(seen.schema(name)?.schema)
 }

@@ -1,9 +1,17 @@
-//! What the samples have at one place.
+//! What the samples have at one place. It is filled while they are parsed, so no sample is kept.
 
-use super::MAX_TYPES;
+use super::avro::is_name;
+use super::{MAX_SAMPLE_DEPTH, MAX_TYPES};
 use crate::error::{CodecError, Result};
+use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+/// Most places that are remembered. They may become fewer types, when an object turns out to be a map.
+const MAX_PLACES: usize = 10 * MAX_TYPES;
+/// Above it, a double does not hold every whole number.
+const MAX_EXACT: u64 = 1 << f64::MANTISSA_DIGITS;
 
 /// In the order of a union. `null` is first, so that it can be the default.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -18,52 +26,202 @@ pub(super) enum JsonKind {
     Object,
 }
 
-#[derive(Default)]
-pub(super) struct Observed<'a> {
-    pub(super) kinds: BTreeSet<JsonKind>,
-    /// The items of all arrays.
-    pub(super) items: Vec<&'a Value>,
-    /// The members of all objects. One with fewer values than `objects` is optional.
-    pub(super) members: BTreeMap<&'a str, Vec<&'a Value>>,
-    pub(super) objects: usize,
+impl JsonKind {
+    /// Its name in JSON Schema.
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Null => "null",
+            Self::Boolean => "boolean",
+            Self::String => "string",
+            Self::Integer => "integer",
+            Self::Number => "number",
+            Self::Array => "array",
+            Self::Object => "object",
+        }
+    }
 }
 
-impl<'a> Observed<'a> {
-    /// Sorts the values of a place, and counts the place in `types`.
-    pub(super) fn of(values: &[&'a Value], types: &mut usize) -> Result<Self> {
-        *types += 1;
-        if *types > MAX_TYPES {
-            return Err(CodecError::new(format_args!("the schema would have more than {MAX_TYPES} types")));
-        }
-        let mut observed = Self::default();
-        for value in values {
-            observed.add(value);
-        }
-        if observed.kinds.contains(&JsonKind::Number) {
-            observed.kinds.remove(&JsonKind::Integer);
-        }
-        Ok(observed)
+#[derive(Clone, Default)]
+pub(super) struct Observed {
+    seen: BTreeSet<JsonKind>,
+    pub(super) has_large_number: bool,
+    /// The items of all arrays, if there were any.
+    pub(super) items: Option<Box<Self>>,
+    /// The members of all objects, unless they are a `map`.
+    pub(super) members: BTreeMap<String, Self>,
+    /// The first key that is no name in Avro, and the values of all keys.
+    pub(super) map: Option<(String, Box<Self>)>,
+    objects: usize,
+    /// For a member: how many objects have it, and the number of the last one, in which it may be twice.
+    holders: usize,
+    last_holder: usize,
+}
+
+impl Observed {
+    /// The kinds of the values. Numbers include the integers.
+    pub(super) fn kinds(&self) -> BTreeSet<JsonKind> {
+        let has_numbers = self.seen.contains(&JsonKind::Number);
+        self.seen.iter().copied().filter(|&kind| !(has_numbers && kind == JsonKind::Integer)).collect()
     }
 
-    fn add(&mut self, value: &'a Value) {
-        self.kinds.insert(match value {
-            Value::Null => JsonKind::Null,
-            Value::Bool(_) => JsonKind::Boolean,
-            Value::Number(number) if number.is_i64() => JsonKind::Integer,
-            Value::Number(_) => JsonKind::Number,
-            Value::String(_) => JsonKind::String,
-            Value::Array(_) => JsonKind::Array,
-            Value::Object(_) => JsonKind::Object,
-        });
-        self.items.extend(value.as_array().into_iter().flatten());
-        self.objects += usize::from(value.is_object());
-        for (name, member) in value.as_object().into_iter().flatten() {
-            self.members.entry(name).or_default().push(member);
+    /// Whether every object at this place has `member`.
+    pub(super) fn always_has(&self, member: &Self) -> bool {
+        member.holders == self.objects
+    }
+
+    /// Adds what was seen at another place.
+    pub(super) fn merge(&mut self, other: Self) {
+        self.seen.extend(other.seen);
+        self.has_large_number |= other.has_large_number;
+        self.objects += other.objects;
+        self.holders += other.holders;
+        if let Some(items) = other.items {
+            self.items.get_or_insert_default().merge(*items);
         }
+        if let Some((key, values)) = other.map {
+            self.become_map(&key).merge(*values);
+        }
+        for (name, member) in other.members {
+            match &mut self.map {
+                Some((_, values)) => values.merge(member),
+                None => self.members.entry(name).or_default().merge(member),
+            }
+        }
+    }
+
+    fn become_map(&mut self, key: &str) -> &mut Self {
+        let (_, values) = self.map.get_or_insert_with(|| (key.to_owned(), Box::default()));
+        for member in std::mem::take(&mut self.members).into_values() {
+            values.merge(member);
+        }
+        values
+    }
+}
+
+/// Counts a type of a schema.
+pub(super) fn count_type(types: &mut usize) -> Result<()> {
+    *types += 1;
+    if *types > MAX_TYPES { Err(CodecError::new(too_many_types())) } else { Ok(()) }
+}
+
+fn too_many_types() -> String {
+    format!("the schema would have more than {MAX_TYPES} types")
+}
+
+/// What holds for all places.
+pub(super) struct Reading {
+    /// Whether a key that is no name in Avro makes a map.
+    pub(super) has_maps: bool,
+    pub(super) places: usize,
+    /// How many samples were begun.
+    pub(super) samples: usize,
+}
+
+impl Reading {
+    fn add_place<E: de::Error>(&mut self) -> std::result::Result<(), E> {
+        self.places += 1;
+        if self.places > MAX_PLACES { Err(E::custom(too_many_types())) } else { Ok(()) }
+    }
+}
+
+/// Adds the next value of a parser to a place.
+pub(super) struct Observer<'a> {
+    pub(super) place: &'a mut Observed,
+    pub(super) reading: &'a mut Reading,
+    pub(super) depth: usize,
+}
+
+impl Observer<'_> {
+    fn saw<E: de::Error>(&mut self, kind: JsonKind) -> std::result::Result<(), E> {
+        self.reading.samples += usize::from(self.depth == 0);
+        if self.depth > MAX_SAMPLE_DEPTH {
+            let sample = self.reading.samples;
+            return Err(E::custom(format_args!("sample {sample} is nested more than {MAX_SAMPLE_DEPTH} levels deep")));
+        }
+        self.place.seen.insert(kind);
+        Ok(())
+    }
+}
+
+impl<'de> DeserializeSeed<'de> for Observer<'_> {
+    type Value = ();
+
+    fn deserialize<D: de::Deserializer<'de>>(self, parser: D) -> std::result::Result<(), D::Error> {
+        parser.deserialize_any(self)
+    }
+}
+
+impl<'de> Visitor<'de> for Observer<'_> {
+    type Value = ();
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("JSON")
+    }
+
+    fn visit_unit<E: de::Error>(mut self) -> std::result::Result<(), E> {
+        self.saw(JsonKind::Null)
+    }
+
+    fn visit_bool<E: de::Error>(mut self, _: bool) -> std::result::Result<(), E> {
+        self.saw(JsonKind::Boolean)
+    }
+
+    fn visit_str<E: de::Error>(mut self, _: &str) -> std::result::Result<(), E> {
+        self.saw(JsonKind::String)
+    }
+
+    fn visit_i64<E: de::Error>(mut self, number: i64) -> std::result::Result<(), E> {
+        self.place.has_large_number |= number.unsigned_abs() > MAX_EXACT;
+        self.saw(JsonKind::Integer)
+    }
+
+    fn visit_u64<E: de::Error>(mut self, number: u64) -> std::result::Result<(), E> {
+        self.place.has_large_number |= number > MAX_EXACT;
+        self.saw(if i64::try_from(number).is_ok() { JsonKind::Integer } else { JsonKind::Number })
+    }
+
+    fn visit_f64<E: de::Error>(mut self, number: f64) -> std::result::Result<(), E> {
+        self.place.has_large_number |= number.abs() > 2_f64.powi(53);
+        self.saw(JsonKind::Number)
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(mut self, mut items: A) -> std::result::Result<(), A::Error> {
+        self.saw(JsonKind::Array)?;
+        let Self { place, reading, depth } = self;
+        let mut seen = place.items.take().unwrap_or_default();
+        while items.next_element_seed(Observer { place: &mut seen, reading, depth: depth + 1 })?.is_some() {}
+        place.items = Some(seen).filter(|items| !items.seen.is_empty());
+        Ok(())
+    }
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut members: A) -> std::result::Result<(), A::Error> {
+        self.saw(JsonKind::Object)?;
+        let Self { place, reading, depth } = self;
+        place.objects += 1;
+        let holder = place.objects;
+        while let Some(name) = members.next_key::<String>()? {
+            let member = if place.map.is_some() || (reading.has_maps && !is_name(&name)) {
+                place.become_map(&name)
+            } else {
+                let member = place.members.entry(name).or_default();
+                if member.holders == 0 {
+                    reading.add_place()?;
+                }
+                member.holders += usize::from(std::mem::replace(&mut member.last_holder, holder) != holder);
+                member
+            };
+            members.next_value_seed(Observer { place: member, reading, depth: depth + 1 })?;
+        }
+        Ok(())
     }
 }
 
 /// Returns a single type as it is, and several as a list.
 pub(super) fn one_or_list(types: Vec<Value>) -> Value {
     <[Value; 1]>::try_from(types).map_or_else(Value::Array, |[only]| only)
+}
+
+/// Names the place of a JSON pointer in a sentence.
+pub(super) fn shown(path: &str) -> &str {
+    if path.is_empty() { "the sample" } else { path }
 }

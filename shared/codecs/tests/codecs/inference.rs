@@ -66,7 +66,7 @@ fn what_gives_no_schema_is_named() {
         (from_samples(Avro, "R", &[nested(MAX_SAMPLE_DEPTH + 1)]), "sample 1 is nested"),
         (from_samples(Json, "R", &[wide]), "10000 types"),
         (from_table("T", "name,type"), "1 to 10000 columns"),
-        (from_table("T", "a,int\nb,geometry"), "line 2: the type \"geometry\""),
+        (from_table("T", "a,int\nb,hstore"), "line 2: the type \"hstore\""),
         (from_table("T", "a,int\na,int"), "twice"),
         (from_table("T", "a b,int"), "no name"),
         (from_table("T", "a,int,maybe"), "\"maybe\""),

@@ -140,8 +140,9 @@ async fn infer(call: Call) -> Answer {
         (None, Some(table), SchemaType::Avro) => codecs.infer_table(name.as_deref(), &table),
         _ => Err("give either 'samples', or 'table' for Avro".to_owned()),
     };
-    let schema = schema.map_err(cannot("infer"))?.to_string().into();
-    json(&api::InferredSchema { schema_type: schema_type.name().into(), schema })
+    let (schema, notes) = schema.map_err(cannot("infer"))?;
+    let schema = schema.to_string().into();
+    json(&api::InferredSchema { schema_type: schema_type.name().into(), schema, notes })
 }
 
 fn codecs(call: &Call) -> Result<&'static dyn Codecs, Failure> {

@@ -1,0 +1,122 @@
+//! New properties for the objects of a JSON Schema.
+
+use super::{Additions, added, misfit, missing, not_compared};
+use crate::error::Result;
+use crate::infer::json::described;
+use crate::infer::observed::{JsonKind, Observed, shown};
+use serde_json::{Value, json};
+
+pub(super) fn with_samples(schema: &mut Value, top: &Observed) -> Result<Vec<String>> {
+    let mut walk = Walk { root: schema, additions: Additions::default(), notes: Vec::new() };
+    walk.compare("", "", top)?;
+    let Walk { additions, mut notes, .. } = walk;
+    let mut types = 0;
+    for ((pointer, name), (path, observed)) in additions.0 {
+        let properties = schema.pointer_mut(&pointer).and_then(Value::as_object_mut);
+        if let Some(Value::Object(properties)) =
+            properties.map(|object| object.entry("properties").or_insert(json!({})))
+        {
+            properties.insert(name, described(json!({}), &observed, &mut types)?);
+            notes.push(added(&path));
+        }
+    }
+    Ok(notes)
+}
+
+struct Walk<'a> {
+    root: &'a Value,
+    additions: Additions,
+    notes: Vec<String>,
+}
+
+/// The schemas that all apply to a value, each with its JSON pointer.
+type Parts<'a> = Vec<(String, &'a Value)>;
+
+fn allows(schema: &Value, kind: JsonKind) -> bool {
+    let is_named = |name: &Value| name == kind.name() || (kind == JsonKind::Integer && name == "number");
+    match &schema["type"] {
+        Value::Null => schema != false,
+        Value::Array(names) => names.iter().any(is_named),
+        name => is_named(name),
+    }
+}
+
+impl<'a> Walk<'a> {
+    /// Follows `$ref`, `allOf`, and the one branch of `oneOf` or `anyOf` that is for this kind. The error says what is in the way.
+    fn parts(&self, pointer: &str, kind: JsonKind) -> std::result::Result<Parts<'a>, &'static str> {
+        let (mut parts, mut waiting) = (Parts::new(), vec![pointer.to_owned()]);
+        while let Some(pointer) = waiting.pop() {
+            if parts.iter().any(|(known, _)| *known == pointer) {
+                continue;
+            }
+            let schema = self.root.pointer(&pointer).ok_or("its $ref is no JSON pointer into this schema")?;
+            if let Some(target) = schema["$ref"].as_str() {
+                waiting.push(target.strip_prefix('#').ok_or("another schema defines it")?.to_owned());
+            }
+            for keyword in ["allOf", "oneOf", "anyOf"] {
+                let Some(branches) = schema[keyword].as_array() else { continue };
+                let may_apply = |&index: &usize| keyword == "allOf" || allows(&branches[index], kind);
+                let chosen: Vec<_> = (0..branches.len()).filter(may_apply).collect();
+                if keyword != "allOf" && chosen.len() > 1 {
+                    return Err("several of its alternatives may apply");
+                }
+                // If no alternative is for this kind, the first one refuses it.
+                let chosen = if chosen.is_empty() { vec![0] } else { chosen };
+                waiting.extend(chosen.into_iter().map(|index| format!("{pointer}/{keyword}/{index}")));
+            }
+            parts.push((pointer, schema));
+        }
+        Ok(parts)
+    }
+
+    fn compare(&mut self, pointer: &str, path: &str, observed: &Observed) -> Result<()> {
+        for kind in observed.kinds() {
+            match (self.parts(pointer, kind), kind) {
+                (Ok(parts), _) if parts.iter().any(|(_, part)| !allows(part, kind)) => return Err(misfit(path, kind)),
+                (Ok(parts), JsonKind::Object) => self.compare_object(&parts, path, observed)?,
+                (Ok(parts), JsonKind::Array) => {
+                    let array =
+                        parts.iter().find(|(_, part)| part["items"].is_object() && part["prefixItems"].is_null());
+                    if let Some(((pointer, _), items)) = array.zip(observed.items.as_deref()) {
+                        self.compare(&format!("{pointer}/items"), &format!("{path}/*"), items)?;
+                    }
+                }
+                (Err(why), JsonKind::Object | JsonKind::Array) => self.notes.push(not_compared(path, why)),
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn compare_object(&mut self, parts: &Parts<'a>, path: &str, observed: &Observed) -> Result<()> {
+        let required = parts.iter().filter_map(|(_, part)| part["required"].as_array()).flatten();
+        for name in required.filter_map(Value::as_str) {
+            if !observed.members.get(name).is_some_and(|member| observed.always_has(member)) {
+                self.notes.push(missing(&format!("{path}/{name}")));
+            }
+        }
+        let find = |has: &dyn Fn(&Value) -> bool| parts.iter().find(|(_, part)| has(part)).map(|(pointer, _)| pointer);
+        let closed = find(&|part| part["additionalProperties"] == false || part["unevaluatedProperties"] == false);
+        let holder = closed.or(find(&|part| part["properties"].is_object())).or(find(&|part| part["type"] == "object"));
+        let of_others = find(&|part| part["additionalProperties"].as_object().is_some_and(|schema| !schema.is_empty()));
+        for (name, member) in &observed.members {
+            let member_path = format!("{path}/{name}");
+            if let Some(pointer) = find(&|part| part["properties"].get(name).is_some()) {
+                let step = name.replace('~', "~0").replace('/', "~1");
+                self.compare(&format!("{pointer}/properties/{step}"), &member_path, member)?;
+            } else if find(&|part| part["patternProperties"].is_object()).is_some() {
+                self.notes.push(not_compared(&member_path, "patternProperties may describe it"));
+            } else if let Some(pointer) = of_others {
+                self.compare(&format!("{pointer}/additionalProperties"), &member_path, member)?;
+            } else if let Some(pointer) = holder {
+                let open =
+                    format!("{} allows any property, so the registry may call a new one incompatible", shown(path));
+                if closed.is_none() && !self.notes.contains(&open) {
+                    self.notes.push(open);
+                }
+                self.additions.add(pointer, name, member_path, member);
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,80 @@
+//! The successor of a schema, with the fields that it lacks as optional ones. Nothing that it has is changed.
+
+mod avro;
+mod json;
+mod numbers;
+
+use super::observed::{JsonKind, Observed, shown};
+use super::{Inferred, Samples};
+use crate::error::{CodecError, Result};
+use registrar_model::SchemaType;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// A schema in Avro or JSON Schema that is to be extended.
+#[derive(Clone, Copy, Debug)]
+pub struct LatestSchema<'a> {
+    /// Its language.
+    pub schema_type: SchemaType,
+    /// Its text.
+    pub text: &'a str,
+}
+
+/// An extended schema.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Extended {
+    /// The text, indented. Its numbers are written as they were.
+    pub text: String,
+    /// One sentence for each new field, and for each choice that the input left open.
+    pub notes: Vec<String>,
+}
+
+impl LatestSchema<'_> {
+    /// Adds the members that the samples have and the schema lacks. A member of another kind than its field is refused.
+    pub fn with_samples(self, samples: &Samples) -> Result<Extended> {
+        let extend = if self.schema_type == SchemaType::Avro { avro::with_samples } else { json::with_samples };
+        self.changed(|schema| extend(schema, samples.top()?))
+    }
+
+    /// Adds the columns of a table that an Avro record lacks.
+    pub fn with_table(self, table: &Inferred) -> Result<Extended> {
+        self.changed(|schema| Ok([table.notes.clone(), avro::with_columns(schema, &table.schema)?].concat()))
+    }
+
+    fn changed(self, change: impl FnOnce(&mut Value) -> Result<Vec<String>>) -> Result<Extended> {
+        let unreadable = |error| CodecError::new(format_args!("only Avro and JSON Schema can be extended: {error}"));
+        let mut schema = serde_json::from_str(&numbers::quoted(self.text)).map_err(unreadable)?;
+        let notes = change(&mut schema)?;
+        Ok(Extended { text: numbers::unquoted(&format!("{schema:#}")), notes })
+    }
+}
+
+/// The new members, by the JSON pointer of the type that gets them and by name, each with its first path in the samples. Several
+/// places of the samples may have one type.
+#[derive(Default)]
+struct Additions(BTreeMap<(String, String), (String, Observed)>);
+
+impl Additions {
+    fn add(&mut self, pointer: &str, name: &str, path: String, observed: &Observed) {
+        let (_, all) = self.0.entry((pointer.to_owned(), name.to_owned())).or_insert((path, Observed::default()));
+        all.merge(observed.clone());
+    }
+}
+
+fn added(path: &str) -> String {
+    format!("{path} is added as optional")
+}
+
+fn missing(path: &str) -> String {
+    format!("{path} stays required, although a sample lacks it")
+}
+
+fn not_compared(path: &str, why: &str) -> String {
+    format!("{} is left as it is, because {why}", shown(path))
+}
+
+fn misfit(path: &str, kind: JsonKind) -> CodecError {
+    let (place, kind) = (shown(path), kind.name());
+    CodecError::new(format_args!("the latest version allows no {kind} for {place}, and only new fields can be added"))
+}

@@ -1,0 +1,87 @@
+//! Samples, read one after another.
+
+use super::observed::{JsonKind, Observed, Observer, Reading};
+use super::{Inferred, avro, json};
+use crate::error::{CodecError, Result};
+use registrar_model::SchemaType;
+use serde::de::{DeserializeSeed, Deserializer, SeqAccess, Visitor};
+use serde_json::Value;
+use std::fmt;
+use std::io::BufRead;
+
+/// What an array at the top of a text is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TopArray {
+    /// It is one sample.
+    Sample,
+    /// Its items are the samples.
+    Items,
+}
+
+/// The structure of samples. Its memory does not grow with their number.
+pub struct Samples {
+    top: Observed,
+    reading: Reading,
+}
+
+impl Samples {
+    /// Returns no samples, for a schema in Avro or JSON Schema.
+    pub fn new(schema_type: SchemaType) -> Result<Self> {
+        if schema_type == SchemaType::Protobuf {
+            return Err(CodecError::new("samples do not tell the field numbers of Protobuf; use AVRO or JSON"));
+        }
+        let reading = Reading { has_maps: schema_type == SchemaType::Avro, places: 0, samples: 0 };
+        Ok(Self { top: Observed::default(), reading })
+    }
+
+    /// Adds one sample.
+    pub fn add(&mut self, sample: &Value) -> Result<()> {
+        self.observer().deserialize(sample).map_err(CodecError::new)
+    }
+
+    /// Adds the JSON values that follow each other in a text. The error tells whether reading failed, the text is no JSON, or a
+    /// sample exceeds a limit.
+    pub fn read(&mut self, text: impl BufRead, top_array: TopArray) -> serde_json::Result<()> {
+        let mut parser = serde_json::Deserializer::from_reader(text);
+        loop {
+            match (parser.end(), top_array) {
+                (Err(more), TopArray::Sample) if more.is_syntax() => self.observer().deserialize(&mut parser)?,
+                (Err(more), TopArray::Items) if more.is_syntax() => parser.deserialize_seq(Items(self))?,
+                (end, _) => return end,
+            }
+        }
+    }
+
+    /// Whether a sample is an array.
+    pub fn has_array(&self) -> bool {
+        self.top.kinds().contains(&JsonKind::Array)
+    }
+
+    /// Returns a schema that every sample fits. `name` is the full name of the record, or the title.
+    pub fn schema(&self, name: &str) -> Result<Inferred> {
+        if self.reading.has_maps { avro::schema(name, self.top()?) } else { json::schema(name, self.top()?) }
+    }
+
+    pub(super) fn top(&self) -> Result<&Observed> {
+        if self.reading.samples == 0 { Err(CodecError::new("there are no samples")) } else { Ok(&self.top) }
+    }
+
+    fn observer(&mut self) -> Observer<'_> {
+        Observer { place: &mut self.top, reading: &mut self.reading, depth: 0 }
+    }
+}
+
+struct Items<'a>(&'a mut Samples);
+
+impl<'de> Visitor<'de> for Items<'_> {
+    type Value = ();
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an array of samples")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> std::result::Result<(), A::Error> {
+        while items.next_element_seed(self.0.observer())?.is_some() {}
+        Ok(())
+    }
+}

@@ -1,0 +1,133 @@
+//! The scalar types that databases have built in, in Avro. Where they disagree about a name, the wider type is taken.
+
+use serde_json::{Value, json};
+
+/// A database whose names of types mean something else than in others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Dialect {
+    /// `timestamp` has no time zone.
+    PostgreSql,
+    /// `serial` is unsigned and has 64 bits, `decimal` has 10 digits, and geometries are binary.
+    MySql,
+    /// Every integer has 38 digits, and `timestamp` has no time zone.
+    Snowflake,
+    /// Every integer has 64 bits, and `numeric` has 38 digits.
+    BigQuery,
+}
+
+/// A type as it is written, in lower case.
+pub(super) struct Scalar<'a> {
+    pub(super) name: &'a str,
+    /// What stands in its brackets.
+    pub(super) arguments: Option<&'a str>,
+    /// All its words, with spaces between them.
+    pub(super) words: &'a str,
+}
+
+/// An Avro type, and why it may not be the right one.
+pub(super) type Translated = (Value, Option<&'static str>);
+
+const TEXTS: &str = "char character nchar national varchar varchar2 nvarchar nvarchar2 bpchar name string text citext tinytext \
+    mediumtext longtext clob enum set json jsonb jsonpath xml inet cidr macaddr macaddr8";
+/// Avro has no type for these, so their text is taken.
+const AS_TEXTS: &str = "variant object array file interval timetz money decfloat tsvector tsquery pg_lsn pg_snapshot txid_snapshot tid \
+    aclitem refcursor pg_node_tree int2vector oidvector range int4range int8range numrange tsrange tstzrange daterange int4multirange \
+    int8multirange nummultirange tsmultirange tstzmultirange datemultirange line lseg box path circle geography regclass regcollation \
+    regconfig regdictionary regnamespace regoper regoperator regproc regprocedure regrole regtype";
+const GEOMETRIES: &str =
+    "geometry point linestring polygon multipoint multilinestring multipolygon geometrycollection geomcollection";
+const INTEGERS: &str = "tinyint smallint mediumint int integer bigint byteint";
+
+/// Returns the type that has a logical type of this name.
+pub(super) fn logical(name: &str) -> Option<Value> {
+    let of = match name.trim_start_matches("local-") {
+        "uuid" => "string",
+        "date" | "time-millis" => "int",
+        "time-micros" | "timestamp-millis" | "timestamp-micros" | "timestamp-nanos" => "long",
+        _ => return None,
+    };
+    Some(json!({"type": of, "logicalType": name}))
+}
+
+impl Scalar<'_> {
+    /// Returns `None` for an unknown type.
+    pub(super) fn in_avro(&self, dialect: Option<Dialect>) -> Option<Translated> {
+        let is_among = |names: &str| names.split(' ').any(|name| name == self.name);
+        let is_unsigned = self.has("unsigned") || self.has("zerofill");
+        let primitive = match (self.name, dialect) {
+            (_, Some(Dialect::Snowflake)) if is_among(INTEGERS) => return decimal("38"),
+            (_, Some(Dialect::BigQuery)) if is_among(INTEGERS) => "long",
+            ("serial", Some(Dialect::MySql)) => return decimal("20"),
+            (_, Some(Dialect::MySql)) if is_among(GEOMETRIES) => "bytes",
+            ("boolean" | "bool", _) => "boolean",
+            ("bit", _) if !self.has("varying") && self.arguments.is_none_or(|bits| bits == "1") => "boolean",
+            ("int" | "integer", _) if is_unsigned => "long",
+            ("bigint", _) if is_unsigned => return decimal("20"),
+            ("xid8", _) => return decimal("20"),
+            _ if is_among("bigint int8 int64 bigserial serial8 oid xid cid") => "long",
+            _ if is_among(INTEGERS)
+                || is_among("int1 int2 int3 int4 middleint smallserial serial serial2 serial4 year") =>
+            {
+                "int"
+            }
+            ("float4", None | Some(Dialect::PostgreSql | Dialect::MySql)) => "float",
+            _ if is_among("real float float4 float8 float64 double") => "double",
+            _ if is_among("decimal dec fixed numeric number bignumeric bigdecimal") => return self.number(dialect),
+            _ if is_among("bit varbit binary varbinary bytea bytes blob tinyblob mediumblob longblob") => "bytes",
+            _ if is_among(TEXTS) => "string",
+            _ if is_among(AS_TEXTS) || is_among(GEOMETRIES) || (self.name == "time" && self.has("with")) => {
+                return Some(("string".into(), Some("is a string, because Avro has no such type")));
+            }
+            ("uuid" | "uniqueidentifier", _) => return Some((logical("uuid")?, None)),
+            ("date", _) => return Some((logical("date")?, None)),
+            _ => return self.time(dialect),
+        };
+        Some((primitive.into(), None))
+    }
+
+    fn has(&self, word: &str) -> bool {
+        self.words.split(' ').any(|written| written == word)
+    }
+
+    fn number(&self, dialect: Option<Dialect>) -> Option<Translated> {
+        match (self.arguments, dialect) {
+            (Some(arguments), _) => decimal(arguments),
+            _ if self.name.starts_with("big") => decimal("77,38"),
+            (_, Some(Dialect::BigQuery)) => decimal("38,9"),
+            (_, Some(Dialect::Snowflake)) => decimal("38"),
+            (_, Some(Dialect::MySql)) => decimal("10"),
+            _ => Some(("string".into(), Some("is a string, because no decimal holds every value without a precision"))),
+        }
+    }
+
+    fn time(&self, dialect: Option<Dialect>) -> Option<Translated> {
+        let is_local = self.has("without")
+            || (!self.has("with") && matches!(dialect, Some(Dialect::PostgreSql | Dialect::Snowflake)));
+        let name = match self.name {
+            "time" => "time-micros",
+            "timestamp" if is_local => "local-timestamp-micros",
+            "datetime" | "datetime2" | "timestamp_ntz" | "timestampntz" => "local-timestamp-micros",
+            "timestamp" | "timestamptz" | "timestamp_tz" | "timestamp_ltz" | "timestampltz" => "timestamp-micros",
+            _ => return None,
+        };
+        let doubt = if self.name == "timestamp" && !is_local && !self.has("with") && dialect.is_none() {
+            Some("is an instant, but has no time zone in PostgreSQL and Snowflake; --dialect decides")
+        } else {
+            self.arguments
+                .and_then(|digits| digits.parse::<u8>().ok())
+                .filter(|&digits| digits > 6)
+                .map(|_| "keeps only microseconds")
+        };
+        Some((logical(name)?, doubt))
+    }
+}
+
+/// Postgres allows a scale below 0 or above the precision. Avro does not, so such a decimal gets more digits.
+fn decimal(arguments: &str) -> Option<Translated> {
+    let (precision, scale) = arguments.split_once(',').unwrap_or((arguments, "0"));
+    let (precision, scale) = (i32::from(precision.parse::<u16>().ok()?), i32::from(scale.parse::<i16>().ok()?));
+    let digits = precision.max(scale) - scale.min(0);
+    (precision > 0)
+        .then(|| (json!({"type": "bytes", "logicalType": "decimal", "precision": digits, "scale": scale.max(0)}), None))
+}

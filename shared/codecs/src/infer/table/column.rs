@@ -1,0 +1,62 @@
+//! The columns of tables, as any description gives them.
+
+use super::built_in::Dialect;
+use super::tokens::{Token, top_level};
+
+#[derive(Default)]
+pub(super) struct Description {
+    pub(super) columns: Vec<Column>,
+    /// The database, if the form of the description tells it.
+    pub(super) dialect: Option<Dialect>,
+    /// The names that `CREATE TYPE` gives to enums.
+    pub(super) enums: Vec<String>,
+    pub(super) notes: Vec<String>,
+}
+
+#[derive(Default)]
+pub(super) struct Column {
+    /// Where it is described, such as `line 3`.
+    pub(super) place: String,
+    /// Empty if the description names no table.
+    pub(super) table: String,
+    pub(super) name: String,
+    pub(super) sql_type: Vec<Token>,
+    pub(super) is_required: bool,
+}
+
+/// The words that end the type in the definition of a column.
+const CONSTRAINTS: &str = "not null default primary unique references check constraint collate generated as comment options \
+    auto_increment autoincrement identity on masking tag storage compression charset key";
+
+impl Column {
+    /// Reads what follows the name in the definition of a column: a type and constraints.
+    pub(super) fn defined(place: String, name: String, definition: &[Token]) -> Self {
+        let top = top_level(definition);
+        let is_constraint = |token: &Token| CONSTRAINTS.split(' ').any(|word| token.is(word));
+        let is_qualified = |at: usize| definition[at - 1] == Token::Mark('.');
+        let end = top.iter().find(|&&(at, token)| at > 0 && is_constraint(token) && !is_qualified(at));
+        let has = |first, second| top.windows(2).any(|pair| pair[0].1.is(first) && pair[1].1.is(second));
+        let is_required = has("not", "null") || has("primary", "key") || has("as", "identity");
+        let sql_type = definition[..end.map_or(definition.len(), |(at, _)| *at)].to_vec();
+        Self { place, table: String::new(), name, sql_type, is_required }
+    }
+}
+
+impl Description {
+    /// Drops the columns of all tables but one, which `wanted` names with or without its schema.
+    pub(super) fn keep_table(&mut self, wanted: Option<&str>) -> Result<(), String> {
+        let mut tables: Vec<String> = self.columns.iter().map(|column| column.table.clone()).collect();
+        tables.sort();
+        tables.dedup();
+        let is_wanted = |table: &&String| {
+            let table = format!(".{}", table.to_lowercase());
+            wanted.is_none_or(|wanted| table == "." || table.ends_with(&format!(".{}", wanted.to_lowercase())))
+        };
+        match tables.iter().filter(is_wanted).collect::<Vec<_>>()[..] {
+            [] if tables.is_empty() => {}
+            [one] => self.columns.retain(|column| column.table == *one),
+            _ => return Err(format!("choose a table with --from-table; the description has {}", tables.join(", "))),
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,126 @@
+//! The columns in `CREATE TABLE`, which may stand among other statements, as in a dump.
+
+use super::column::{Column, Description};
+use super::tokens::{Token, enclosed, items, text, with_lines};
+
+const BEFORE_TABLE: &str =
+    "or replace alter global local temp temporary unlogged transient volatile external foreign hybrid iceberg";
+
+/// Returns `None` if the text has no such statement.
+pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
+    let (tokens, lines) = with_lines(sql);
+    let (mut description, mut problem) = (Description::default(), None);
+    let mut statements = 0;
+    for at in 0..tokens.len() {
+        match &tokens[at..] {
+            [create, kind, rest @ ..] if create.is("create") && kind.is("type") => {
+                let (name, length) = qualified_name(rest);
+                if matches!(&rest[length..], [_, kind, ..] if kind.is("enum")) {
+                    description.enums.push(name.rsplit('.').next().unwrap_or_default().to_lowercase());
+                }
+            }
+            [alter, table, rest @ ..] if alter.is("alter") && table.is("table") && changes_columns(rest) => {
+                description.notes.push(format!("line {}: ALTER TABLE is not applied", lines[at]));
+            }
+            [create, rest @ ..] if create.is("create") => {
+                let modifiers =
+                    rest.iter().take_while(|token| BEFORE_TABLE.split(' ').any(|word| token.is(word))).count();
+                if matches!(&rest[modifiers..], [table, name, ..] if table.is("table") && name.name().is_some()) {
+                    statements += 1;
+                    let start = at + modifiers + 2;
+                    problem = problem.or(table(&tokens[start..], &lines[start..], &mut description).err());
+                }
+            }
+            _ => {}
+        }
+    }
+    match problem {
+        Some(problem) if description.columns.is_empty() => Some(Err(problem)),
+        _ if statements == 0 => None,
+        _ => {
+            description.notes.extend(problem);
+            Some(Ok(description))
+        }
+    }
+}
+
+fn changes_columns(rest: &[Token]) -> bool {
+    let words: Vec<_> = rest.iter().take(20).take_while(|token| **token != Token::Mark(';')).collect();
+    let has = |word| words.iter().any(|token| token.is(word));
+    let adds_column =
+        has("add") && !["constraint", "primary", "foreign", "unique", "key", "index", "generated"].into_iter().any(has);
+    adds_column || ["drop", "rename", "modify", "change", "type", "null"].into_iter().any(has)
+}
+
+/// Returns a name with its dots, and the number of its tokens.
+fn qualified_name(tokens: &[Token]) -> (String, usize) {
+    let fits = |(at, token): &(usize, &Token)| {
+        if at % 2 == 0 { token.name().is_some() } else { matches!(token, Token::Mark('.' | '-')) }
+    };
+    let length = tokens.iter().enumerate().take_while(fits).count();
+    (text(&tokens[..length]), length)
+}
+
+/// Adds the columns of the statement, which is given from the name on.
+fn table(tokens: &[Token], lines: &[usize], description: &mut Description) -> Result<(), String> {
+    let start = if matches!(tokens, [first, second, _, ..] if first.is("if") && second.is("not")) { 3 } else { 0 };
+    let (table, length) = qualified_name(&tokens[start..]);
+    let mut open = start + length;
+    // Snowflake names the clustering key before the columns.
+    if matches!(&tokens[open..], [cluster, _, Token::Mark('('), ..] if cluster.is("cluster")) {
+        open += enclosed(tokens, open + 2).map_or(0, |key| key.len() + 4);
+    }
+    let line = lines.first().copied().unwrap_or(1);
+    if tokens.get(open) != Some(&Token::Mark('(')) {
+        return Err(format!("line {line}: CREATE TABLE {table} does not list its columns"));
+    }
+    let body =
+        enclosed(tokens, open).ok_or_else(|| format!("line {line}: the columns of {table} do not end with )"))?;
+    let (mut columns, mut keys) = (Vec::new(), Vec::new());
+    let mut borrows = tokens.get(open + body.len() + 2).is_some_and(|next| next.is("inherits"));
+    for (at, item) in items(body) {
+        let place = format!("line {}", lines[open + 1 + at]);
+        match item {
+            [like, ..] if like.is("like") => borrows = true,
+            _ if is_constraint(item) => keys.extend(primary_key(item)),
+            [name, definition @ ..] => {
+                columns.push(Column::defined(place, text(std::slice::from_ref(name)), definition));
+            }
+            [] => {}
+        }
+    }
+    if borrows {
+        description.notes.push(format!("line {line}: the columns that {table} takes from another table are left out"));
+    }
+    for mut column in columns {
+        let type_name = text(&column.sql_type).to_lowercase();
+        column.is_required |=
+            matches!(type_name.trim_end_matches(['2', '4', '8']), "serial" | "smallserial" | "bigserial");
+        column.is_required |= keys.iter().any(|key| key.eq_ignore_ascii_case(&column.name));
+        description.columns.push(Column { table: table.clone(), ..column });
+    }
+    Ok(())
+}
+
+/// Columns may be named `key`, `index` and `exclude`; what stands in the brackets of their types begins with a digit.
+fn is_constraint(item: &[Token]) -> bool {
+    let begins_with = |words: &str| item.first().is_some_and(|first| words.split(' ').any(|word| first.is(word)));
+    let open = item.iter().take(5).position(|token| *token == Token::Mark('('));
+    let first_inside = open.and_then(|open| item.get(open + 1));
+    let lists_columns = first_inside.is_some_and(|token| {
+        *token == Token::Mark('(')
+            || token.name().is_some_and(|name| !name.starts_with(|first: char| first.is_ascii_digit()))
+    });
+    let is_plain = open.is_some_and(|open| {
+        !item[..open].iter().any(|token| token.is("default") || token.is("check") || token.is("references"))
+    });
+    begins_with("constraint primary foreign unique check")
+        || (begins_with("key index fulltext spatial exclude") && lists_columns && is_plain)
+}
+
+fn primary_key(item: &[Token]) -> Vec<String> {
+    let key = item.windows(2).position(|pair| pair[0].is("primary") && pair[1].is("key"));
+    let open = key.and_then(|key| Some(key + item[key..].iter().position(|token| *token == Token::Mark('('))?));
+    let parts = items(open.and_then(|open| enclosed(item, open)).unwrap_or_default());
+    parts.into_iter().filter_map(|(_, part)| Some(part.first()?.name()?.to_owned())).collect()
+}

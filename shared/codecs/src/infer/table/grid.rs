@@ -1,0 +1,160 @@
+//! The rows and cells of a text: CSV, or a result as the clients of databases print it.
+
+use csv::{ReaderBuilder, Trim};
+
+/// How many lines of titles, prompts and echoed queries may stand above the headings.
+const MAX_TITLE_LINES: usize = 50;
+const BARS: [char; 4] = ['|', '│', '║', '┃'];
+
+pub(super) struct Grid {
+    pub(super) headings: Vec<String>,
+    pub(super) rows: Vec<Row>,
+    /// Whether a comma separates the cells.
+    pub(super) has_commas: bool,
+}
+
+pub(super) struct Row {
+    pub(super) line: usize,
+    pub(super) cells: Vec<String>,
+}
+
+/// Returns `None` if no line has headings.
+pub(super) fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> Option<Result<Grid, String>> {
+    if let Some(grid) = expanded(text).filter(|grid| are_headings(&grid.headings)) {
+        return Some(Ok(grid));
+    }
+    let lines: Vec<&str> = text.lines().collect();
+    for (index, line) in lines.iter().enumerate().take(MAX_TITLE_LINES) {
+        let below = &lines[index + 1..];
+        for delimiter in [b'\t', b',', b';'] {
+            let first = separated(line, delimiter, 0).ok().and_then(|mut rows| rows.pop());
+            if let Some(Row { cells: headings, .. }) = first.filter(|row| are_headings(&row.cells)) {
+                let rows = separated(&below.join("\n"), delimiter, index + 1);
+                return Some(rows.map(|rows| Grid { headings, rows, has_commas: delimiter == b',' }));
+            }
+        }
+        let cutter = Cutter::of(line, below.first().copied().unwrap_or_default());
+        let headings = cutter.cells(line);
+        if are_headings(&headings) {
+            return Some(cutter.rows(below, index + 2).map(|rows| Grid { headings, rows, has_commas: false }));
+        }
+    }
+    None
+}
+
+/// Reads a text whose first line is a row. Its first separator is that of all cells, since no name has one.
+pub(super) fn without_headings(text: &str, headings: &[&str]) -> Result<Grid, String> {
+    let delimiter = text.bytes().find(|byte| b"\t,;|".contains(byte)).unwrap_or(b',');
+    let headings = headings.iter().map(|&heading| heading.to_owned()).collect();
+    let rows = separated(text, delimiter, 0)?;
+    Ok(Grid { headings, rows, has_commas: delimiter == b',' })
+}
+
+fn separated(text: &str, delimiter: u8, lines_above: usize) -> Result<Vec<Row>, String> {
+    let reader = ReaderBuilder::new()
+        .has_headers(false)
+        .flexible(true)
+        .delimiter(delimiter)
+        .trim(Trim::All)
+        .from_reader(text.as_bytes());
+    let mut rows = Vec::new();
+    for record in reader.into_records() {
+        let record = record.map_err(|error| error.to_string())?;
+        let line = record.position().map_or(Ok(1), |place| usize::try_from(place.line())).unwrap_or_default();
+        let cells: Vec<String> = record.iter().map(str::to_owned).collect();
+        if cells.iter().any(|cell| !cell.is_empty()) && !cells[0].starts_with('#') && !is_count(&cells[0]) {
+            rows.push(Row { line: lines_above + line, cells });
+        }
+    }
+    Ok(rows)
+}
+
+/// Whether a line is one such as `(10 rows)` or `10 rows in set`.
+fn is_count(line: &str) -> bool {
+    let mut words = line.trim_start_matches('(').split(' ');
+    words.next().is_some_and(|count| count.parse::<u64>().is_ok())
+        && words.next().is_some_and(|word| word.to_lowercase().starts_with("row"))
+}
+
+fn is_rule(line: &str) -> bool {
+    line.contains(['-', '─', '═', '━', '='])
+        && line.chars().all(|mark| "-+|=: ".contains(mark) || ('─'..='╿').contains(&mark))
+}
+
+/// Cuts the lines of an aligned table where its headings are divided, since a default value may have bars of its own.
+struct Cutter {
+    /// The positions of the dividers, in characters.
+    cuts: Vec<usize>,
+    has_bars: bool,
+}
+
+impl Cutter {
+    fn of(headings: &str, next: &str) -> Self {
+        let has_bars = headings.contains(BARS);
+        let cuts = if has_bars {
+            headings.chars().enumerate().filter(|(_, mark)| BARS.contains(mark)).map(|(at, _)| at).collect()
+        } else if is_rule(next) {
+            let rule: Vec<char> = next.chars().collect();
+            rule.windows(2).enumerate().filter(|(_, pair)| pair[0] == ' ' && pair[1] != ' ').map(|(at, _)| at).collect()
+        } else {
+            Vec::new()
+        };
+        Self { cuts, has_bars }
+    }
+
+    fn cells(&self, line: &str) -> Vec<String> {
+        let letters: Vec<char> = line.chars().collect();
+        let is_aligned = self.cuts.iter().all(|&at| letters.get(at).is_some_and(|mark| BARS.contains(mark)));
+        if self.has_bars && !is_aligned {
+            return line.split(BARS).map(|cell| cell.trim().to_owned()).collect();
+        }
+        let mut start = 0;
+        let cell = |end: usize| {
+            let letters = letters.iter().take(end).skip(std::mem::replace(&mut start, end + 1));
+            letters.collect::<String>().trim().to_owned()
+        };
+        self.cuts.iter().copied().chain([letters.len()]).map(cell).collect()
+    }
+
+    /// The rows end at the first line that is none, such as `Indexes:`.
+    fn rows(&self, lines: &[&str], first_line: usize) -> Result<Vec<Row>, String> {
+        let is_row = |line: &str| if self.has_bars { line.contains(BARS) } else { !line.is_empty() && !is_count(line) };
+        let mut lines = lines
+            .iter()
+            .zip(first_line..)
+            .filter(|(line, _)| !is_rule(line) && (!self.has_bars || !line.trim().is_empty()));
+        let rows = lines
+            .by_ref()
+            .take_while(|(line, _)| is_row(line))
+            .map(|(text, line)| Row { line, cells: self.cells(text) });
+        let rows = rows.collect();
+        match lines.find(|(line, _)| {
+            self.has_bars && !line.starts_with("    ") && line.matches(BARS).count() == self.cuts.len()
+        }) {
+            Some((_, line)) => Err(format!(
+                "line {line}: more rows follow the end of the table; describe one table, without line wrapping"
+            )),
+            None => Ok(rows),
+        }
+    }
+}
+
+/// Reads one line for each cell, as `\x` of `psql` and `\G` of `mysql` print it.
+fn expanded(text: &str) -> Option<Grid> {
+    let mut grid = Grid { headings: Vec::new(), rows: Vec::new(), has_commas: false };
+    for (text, line) in text.lines().zip(1..) {
+        if text.starts_with("-[ RECORD ") || (text.starts_with("****") && text.contains(". row ")) {
+            grid.rows.push(Row { line, cells: Vec::new() });
+        } else if let Some((heading, cell)) =
+            text.split_once(['|', ':']).filter(|(heading, _)| !heading.trim().is_empty())
+        {
+            let is_first = grid.rows.len() == 1;
+            let Some(row) = grid.rows.last_mut() else { continue };
+            grid.headings.extend(is_first.then(|| heading.trim().to_owned()));
+            if grid.headings.get(row.cells.len()).is_some_and(|expected| expected == heading.trim()) {
+                row.cells.push(cell.trim().to_owned());
+            }
+        }
+    }
+    (!grid.rows.is_empty()).then_some(grid)
+}

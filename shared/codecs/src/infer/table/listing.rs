@@ -1,0 +1,207 @@
+//! The columns in a listing that has one row for each.
+
+use super::built_in::Dialect;
+use super::column::{Column, Description};
+use super::grid::{Grid, Row};
+use super::tokens::{Token, tokens};
+use crate::infer::MAX_SAMPLE_DEPTH;
+use serde_json::Value;
+
+// Headings in lower case, without spaces and punctuation. Of several, the first counts.
+const NAME: &str = "columnname colname column fieldname field attname attribute name";
+const TYPE: &str = "columntype fulldatatype datatype fieldtype formattype typename type udtname";
+const NULLABLE: &str = "isnullable nullable null nulls isnull allownull allownulls allowsnull allowsnulls nullallowed nullsallowed \
+    nullability optional isoptional mode modifiers";
+const REQUIRED: &str = "notnull isnotnull attnotnull notnullable nonnull nn required isrequired mandatory";
+const PRECISION: &str = "numericprecision dataprecision precision prec";
+const SCALE: &str = "numericscale datascale scale";
+const LENGTH: &str = "charactermaximumlength";
+
+const YES: [&str; 5] = ["yes", "y", "true", "t", "1"];
+const NO: [&str; 6] = ["no", "n", "false", "f", "0", "[ ]"];
+/// Where these say yes, an empty cell says no.
+const TICKS: [&str; 6] = ["x", "[x]", "[v]", "✓", "✔", "checked"];
+
+fn position(headings: &[String], names: &str) -> Option<usize> {
+    let plain: Vec<String> = headings
+        .iter()
+        .map(|heading| heading.to_lowercase().replace(|mark: char| !mark.is_alphanumeric(), ""))
+        .collect();
+    names.split(' ').find_map(|name| plain.iter().position(|heading| heading == name))
+}
+
+pub(super) fn are_headings(cells: &[String]) -> bool {
+    // A client may echo the query above its result.
+    let is_query = cells.first().is_some_and(|first| first.to_lowercase().contains("select "));
+    !is_query && position(cells, NAME).is_some() && position(cells, TYPE).is_some()
+}
+
+/// The positions of the cells in a row.
+struct Cells {
+    name: usize,
+    sql_type: usize,
+    nullable: Option<usize>,
+    /// Whether yes in that cell means that the column is required.
+    is_inverse: bool,
+    has_ticks: bool,
+    precision: Option<usize>,
+    scale: Option<usize>,
+    length: Option<usize>,
+    /// The name that Postgres has for what it lists as `ARRAY` or `USER-DEFINED`.
+    inner_type: Option<usize>,
+    table: [Option<usize>; 2],
+}
+
+pub(super) fn read(Grid { headings, mut rows, has_commas }: Grid) -> Result<Description, String> {
+    let find = |names| position(&headings, names);
+    let (name, sql_type) = find(NAME).zip(find(TYPE)).ok_or("the headings name no column and no type")?;
+    if has_commas {
+        for row in &mut rows {
+            join_type(row, sql_type);
+        }
+    }
+    let nullable = find(NULLABLE).or(find(REQUIRED));
+    let cells = Cells {
+        name,
+        sql_type,
+        nullable,
+        is_inverse: find(NULLABLE).is_none(),
+        has_ticks: rows.iter().any(|row| TICKS.contains(&&*cell(row, nullable).to_lowercase())),
+        precision: find(PRECISION),
+        scale: find(SCALE),
+        length: find(LENGTH),
+        inner_type: find("udtname"),
+        table: [find("tableschema"), find("tablename")],
+    };
+    let mut description = Description { dialect: find("mode").map(|_| Dialect::BigQuery), ..Description::default() };
+    // A cell with several lines goes on in rows that have neither a name nor a type.
+    rows.retain(|row| row.cells != headings && [name, sql_type].iter().any(|&at| !cell(row, Some(at)).is_empty()));
+    for row in &rows {
+        let column = cells.column(row).map_err(|problem| format!("line {}: {problem}", row.line))?;
+        description.columns.push(column);
+    }
+    let has_answer = |row: &&Row| !cell(row, nullable).is_empty();
+    let says_yes_or_no =
+        rows.iter().any(|row| YES.iter().chain(&NO).any(|word| cell(row, nullable).eq_ignore_ascii_case(word)));
+    if let Some(heading) = headings.iter().find(|heading| nullable.is_none() && heading.to_lowercase().contains("null"))
+    {
+        return Err(format!("the heading {heading:?} is not known; call it nullable or not_null"));
+    } else if !rows.iter().any(|row| has_answer(&row)) && !description.columns.iter().any(|column| column.is_required) {
+        description.notes.push("no column is marked as required, so all fields are nullable".to_owned());
+    } else if let Some(row) = rows.iter().find(|row| says_yes_or_no && !has_answer(row)) {
+        description.notes.push(format!("line {}: a column that is not said to be required is nullable", row.line));
+    }
+    Ok(description)
+}
+
+/// Mends a type such as `decimal(10,2)` that was typed without quotes.
+fn join_type(row: &mut Row, at: usize) {
+    let is_open = |text: &String| text.matches(['(', '<']).count() > text.matches([')', '>']).count();
+    while at + 1 < row.cells.len() && is_open(&row.cells[at]) {
+        let next = row.cells.remove(at + 1);
+        row.cells[at].extend([",", &next]);
+    }
+}
+
+fn cell(row: &Row, at: Option<usize>) -> &str {
+    at.and_then(|at| row.cells.get(at)).map_or("", String::as_str)
+}
+
+impl Cells {
+    fn column(&self, row: &Row) -> Result<Column, String> {
+        let name = cell(row, Some(self.name)).to_owned();
+        let mut column = Column::defined(format!("line {}", row.line), name, &tokens(&self.type_text(row)?));
+        let table: Vec<_> = self.table.iter().map(|&at| cell(row, at)).filter(|part| !part.is_empty()).collect();
+        column.table = table.join(".");
+        let said = cell(row, self.nullable).to_lowercase();
+        column.is_required = match said.as_str() {
+            "" if self.has_ticks => !self.is_inverse,
+            "" => column.is_required,
+            "null" | "nullable" | "optional" => false,
+            "required" | "not_null" => true,
+            "repeated" => {
+                column.sql_type.extend([Token::Mark('['), Token::Mark(']')]);
+                true
+            }
+            word if word.starts_with("not null") => true,
+            word if word.starts_with("default ") => false,
+            word if YES.contains(&word) || TICKS.contains(&word) => self.is_inverse,
+            word if NO.contains(&word) || word == "unchecked" => !self.is_inverse,
+            other => return Err(format!("nullable is yes or no, not {other:?}")),
+        };
+        Ok(column)
+    }
+
+    /// Returns the type with what other cells say about it.
+    fn type_text(&self, row: &Row) -> Result<String, String> {
+        let written = cell(row, Some(self.sql_type));
+        // Snowflake's SHOW COLUMNS has JSON in this cell.
+        if let Ok(Value::Object(parts)) = serde_json::from_str(written) {
+            return Ok(match parts.get("type").and_then(Value::as_str).unwrap_or(written) {
+                "FIXED" => with_digits("number", &parts.into()),
+                other => other.to_owned(),
+            });
+        }
+        let number = |at| match cell(row, at) {
+            "" | "NULL" | "null" | "[NULL]" | "\\N" => Ok(None),
+            text => text
+                .strip_suffix(".0")
+                .unwrap_or(text)
+                .parse::<i32>()
+                .map(Some)
+                .map_err(|_| format!("{text:?} is no whole number")),
+        };
+        Ok(match written.to_lowercase().as_str() {
+            "array" | "user-defined" if self.inner_type.is_some() => cell(row, self.inner_type).to_owned(),
+            "decimal" | "numeric" | "number" | "dec" | "bignumeric" => {
+                match (number(self.precision)?, number(self.scale)?) {
+                    (Some(precision), Some(scale)) => format!("{written}({precision},{scale})"),
+                    (Some(precision), None) if self.scale.is_some() => format!("{written}({precision})"),
+                    _ => written.to_owned(),
+                }
+            }
+            "bit" => format!("bit({})", number(self.length)?.or(number(self.precision)?).unwrap_or(1)),
+            _ => written.to_owned(),
+        })
+    }
+}
+
+/// Adds the members `precision` and `scale` of an object, which are numbers or strings, to the name of a type.
+fn with_digits(name: &str, object: &Value) -> String {
+    let digits = |key| object.get(key).map(|digits| digits.to_string().replace('"', ""));
+    digits("precision")
+        .map_or_else(|| name.to_owned(), |all| format!("{name}({all},{})", digits("scale").unwrap_or("0".into())))
+}
+
+/// Reads a schema as `bq show` prints it. `None` if the text is no JSON.
+pub(super) fn of_json(text: &str) -> Option<Result<Description, String>> {
+    let json: Value = serde_json::from_str(text).ok()?;
+    let fields = [&json, &json["fields"], &json["schema"]["fields"]].into_iter().find_map(Value::as_array)?;
+    let columns = fields.iter().map(|field| {
+        let (name, definition) = json_column(field, 0)?;
+        Ok(Column::defined(format!("the field {name}"), name.to_owned(), &tokens(&definition)))
+    });
+    let columns = columns.collect::<Result<_, String>>();
+    Some(columns.map(|columns| Description { columns, dialect: Some(Dialect::BigQuery), ..Description::default() }))
+}
+
+/// Returns the name of a field, and its definition in SQL.
+fn json_column(field: &Value, depth: usize) -> Result<(&str, String), String> {
+    let named = field["name"].as_str().zip(field["type"].as_str()).filter(|_| depth <= MAX_SAMPLE_DEPTH);
+    let (name, kind) =
+        named.ok_or("a description in JSON must be a schema of BigQuery: fields with name, type and mode")?;
+    let kind = match field["fields"].as_array() {
+        Some(fields) => {
+            let inner =
+                fields.iter().map(|field| json_column(field, depth + 1).map(|(name, of)| format!("`{name}` {of}")));
+            format!("struct<{}>", inner.collect::<Result<Vec<_>, _>>()?.join(","))
+        }
+        None => with_digits(kind, field),
+    };
+    match field["mode"].as_str().unwrap_or("NULLABLE").to_uppercase().as_str() {
+        "REPEATED" => Ok((name, format!("array<{kind}> not null"))),
+        "REQUIRED" => Ok((name, format!("{kind} not null"))),
+        "NULLABLE" => Ok((name, kind)),
+        other => Err(format!("the field {name} has the unknown mode {other:?}")),
+    }
+}

@@ -1,0 +1,159 @@
+//! Columns as the fields of an Avro record, with arrays, structures and the types that the user maps.
+
+use super::TableOptions;
+use super::built_in::{Dialect, Scalar, logical};
+use super::column::{Column, Description};
+use super::tokens::{Token, enclosed, items, text, tokens, top_level};
+use crate::infer::{MAX_SAMPLE_DEPTH, avro};
+use registrar_formats::{Strictness, parse};
+use registrar_model::SchemaType;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+pub(super) struct Translator {
+    dialect: Option<Dialect>,
+    /// By the SQL type in lower case.
+    mapped: HashMap<String, Value>,
+    records: HashSet<String>,
+    /// The columns that each doubt is about.
+    doubts: BTreeMap<String, Vec<String>>,
+}
+
+/// The column that is being translated, and the name for a record within it.
+#[derive(Clone, Copy)]
+struct Within<'a> {
+    column: &'a Column,
+    record: &'a str,
+    depth: usize,
+}
+
+impl Translator {
+    pub(super) fn new(options: &TableOptions, description: &Description) -> Result<Self, String> {
+        let words = || description.columns.iter().flat_map(|column| &column.sql_type);
+        let is_big_query = words().any(|word| ["int64", "float64", "bignumeric"].iter().any(|name| word.is(name)));
+        let dialect = options.dialect.or(description.dialect).or(is_big_query.then_some(Dialect::BigQuery));
+        let mapped = description.enums.iter().map(|name| (name.clone(), "string".into())).collect();
+        let mut translator = Self { dialect, mapped, records: HashSet::new(), doubts: BTreeMap::new() };
+        for (sql, wanted) in &options.types {
+            let of = translator.wanted(wanted).map_err(|problem| format!("the type for {sql}: {problem}"))?;
+            translator.mapped.insert(text(&tokens(sql)).to_lowercase(), of);
+        }
+        translator.doubts.clear();
+        Ok(translator)
+    }
+
+    fn wanted(&mut self, wanted: &str) -> Result<Value, String> {
+        if wanted.starts_with(['{', '[']) {
+            parse(SchemaType::Avro, wanted, &[], Strictness::New).map_err(|error| error.to_string())?;
+            return serde_json::from_str(wanted).map_err(|error| error.to_string());
+        }
+        match logical(wanted).or(avro::PRIMITIVES.contains(&wanted).then(|| wanted.into())) {
+            Some(of) => Ok(of),
+            None => self.of(&tokens(wanted), Within { column: &Column::default(), record: "Mapped", depth: 0 }),
+        }
+    }
+
+    pub(super) fn into_notes(self) -> impl Iterator<Item = String> {
+        self.doubts.into_iter().map(|(doubt, columns)| format!("{}: {doubt}", columns.join(", ")))
+    }
+
+    pub(super) fn record(&mut self, name: &str, columns: &[Column], depth: usize) -> Result<Value, String> {
+        let name = avro::unused_name(name, &mut self.records);
+        let mut seen = HashSet::new();
+        let fields = columns.iter().map(|column| {
+            let field = if !avro::is_name(&column.name) {
+                Err(format!("{:?} is no name in Avro; use letters, digits and _", column.name))
+            } else if seen.insert(&column.name) {
+                self.of(&column.sql_type, Within { column, record: &format!("{name}_{}", column.name), depth })
+            } else {
+                Err(format!("{:?} is there twice", column.name))
+            };
+            let of = field.map_err(|problem| format!("{}: {problem}", column.place))?;
+            Ok(avro::field(&column.name, if column.is_required { of } else { avro::nullable(of) }))
+        });
+        Ok(avro::record(&name, fields.collect::<Result<_, String>>()?))
+    }
+
+    fn of(&mut self, sql: &[Token], within: Within<'_>) -> Result<Value, String> {
+        if within.depth > MAX_SAMPLE_DEPTH {
+            return Err(format!("the type is nested more than {MAX_SAMPLE_DEPTH} levels deep"));
+        }
+        let inner = Within { depth: within.depth + 1, ..within };
+        let written = text(sql).to_lowercase();
+        let unknown =
+            || format!("the type {:?} is not known; name one for it, as in --map-type '{written}=string'", text(sql));
+        if let Some(of) = self.mapped.get_mut(&written) {
+            return Ok(defined_once(of));
+        }
+        match sql {
+            [] => return Err("the column has no type".to_owned()),
+            [item @ .., Token::Mark('['), Token::Mark(']')] | [item @ .., Token::Mark('['), _, Token::Mark(']')] => {
+                // `ARRAY[3]` is one dimension.
+                let item = item.split_last().filter(|(last, _)| last.is("array")).map_or(item, |(_, item)| item);
+                return self.of(item, inner).map(|items| array(&items));
+            }
+            [item @ .., last] if last.is("array") && !item.is_empty() => {
+                return self.of(item, inner).map(|items| array(&items));
+            }
+            [_, Token::Mark('.'), unqualified @ ..] => return self.of(unqualified, inner),
+            // In its catalog, PostgreSQL names an array so.
+            [Token::Word(name)] if name.starts_with('_') => {
+                return self.of(&tokens(&name[1..]), inner).map(|items| array(&items));
+            }
+            _ => {}
+        }
+        let name = sql.first().and_then(Token::name).ok_or_else(unknown)?.to_lowercase();
+        let top = top_level(sql);
+        let open = top.iter().find(|(_, token)| matches!(token, Token::Mark('(' | '<')));
+        let arguments = open.map(|&(at, _)| enclosed(sql, at).ok_or_else(unknown)).transpose()?;
+        if let Some(of) = self.mapped.get_mut(&name) {
+            return Ok(defined_once(of));
+        }
+        if let Some(of) = self.composite(&name, &items(arguments.unwrap_or_default()), inner) {
+            return of;
+        }
+        let words: Vec<_> = top.iter().filter_map(|(_, token)| token.name()).map(str::to_lowercase).collect();
+        let arguments = arguments.map(text);
+        let scalar = Scalar { name: &name, arguments: arguments.as_deref(), words: &words.join(" ") };
+        let (of, doubt) = scalar.in_avro(self.dialect).ok_or_else(unknown)?;
+        if let Some(doubt) = doubt {
+            self.doubts.entry(format!("{written} {doubt}")).or_default().push(within.column.name.clone());
+        }
+        Ok(of)
+    }
+
+    /// Translates a type that has types in its brackets; `None` for any other.
+    fn composite(
+        &mut self,
+        name: &str,
+        parts: &[(usize, &[Token])],
+        within: Within<'_>,
+    ) -> Option<Result<Value, String>> {
+        Some(match (name, parts) {
+            ("vector", [] | [_]) => Ok(array(&"float".into())),
+            ("array", [(_, item)]) | ("vector", [(_, item), _]) => self.of(item, within).map(|items| array(&items)),
+            ("map", [_, (_, value)]) => self.of(value, within).map(|values| json!({"type": "map", "values": values})),
+            ("struct" | "object", [_, ..]) => {
+                let member = |(_, part): &(usize, &[Token])| {
+                    let (name, definition) = part.split_first()?;
+                    let name = text(std::slice::from_ref(name));
+                    Some(Column::defined(format!("the field {name}"), name, definition))
+                };
+                self.record(within.record, &parts.iter().filter_map(member).collect::<Vec<_>>(), within.depth)
+            }
+            _ => return None,
+        })
+    }
+}
+
+fn array(items: &Value) -> Value {
+    json!({"type": "array", "items": items})
+}
+
+/// Returns a mapped type. Avro defines a named type once, so further uses get its name.
+fn defined_once(of: &mut Value) -> Value {
+    let Some(name) = of["name"].as_str() else { return of.clone() };
+    let namespace = of["namespace"].as_str().filter(|namespace| !namespace.is_empty() && !name.contains('.'));
+    let name = namespace.map_or_else(|| name.to_owned(), |namespace| format!("{namespace}.{name}"));
+    std::mem::replace(of, name.into())
+}

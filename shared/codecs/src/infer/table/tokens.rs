@@ -1,0 +1,143 @@
+//! The words of SQL, and its brackets.
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Token {
+    /// A keyword, a name or a number.
+    Word(String),
+    /// A name in quotes.
+    Name(String),
+    /// A string, whose content never matters.
+    Text,
+    Mark(char),
+}
+
+impl Token {
+    pub(super) fn is(&self, keyword: &str) -> bool {
+        matches!(self, Self::Word(word) if word.eq_ignore_ascii_case(keyword))
+    }
+
+    pub(super) fn name(&self) -> Option<&str> {
+        match self {
+            Self::Word(name) | Self::Name(name) => Some(name),
+            Self::Text | Self::Mark(_) => None,
+        }
+    }
+}
+
+pub(super) fn tokens(sql: &str) -> Vec<Token> {
+    with_lines(sql).0
+}
+
+/// Returns the tokens without comments, and the line of each.
+pub(super) fn with_lines(sql: &str) -> (Vec<Token>, Vec<usize>) {
+    let (mut tokens, mut lines, mut line, mut rest) = (Vec::new(), Vec::new(), 1, sql);
+    while let Some(first) = rest.chars().next() {
+        let (token, length) = next(first, rest);
+        lines.extend(token.as_ref().map(|_| line));
+        tokens.extend(token);
+        line += rest[..length].matches('\n').count();
+        rest = &rest[length..];
+    }
+    (tokens, lines)
+}
+
+fn next(first: char, rest: &str) -> (Option<Token>, usize) {
+    let through = |skip: usize, end: &str| rest[skip..].find(end).map_or(rest.len(), |at| skip + at + end.len());
+    let is_of_word = |letter: char| letter.is_alphanumeric() || matches!(letter, '_' | '$');
+    match first {
+        _ if first.is_whitespace() => (None, first.len_utf8()),
+        _ if rest.starts_with("--") || rest.starts_with("//") || first == '#' => (None, through(1, "\n")),
+        _ if rest.starts_with("/*") => (None, through(2, "*/")),
+        // In batch mode, `mysql` prints the line ends of SHOW CREATE TABLE so.
+        _ if rest.starts_with("\\n") => (None, 2),
+        '\'' => (Some(Token::Text), quoted_length(rest, first)),
+        '"' | '`' => {
+            let length = quoted_length(rest, first);
+            (Some(Token::Name(rest[..length].trim_matches(first).to_owned())), length)
+        }
+        _ if is_of_word(first) => {
+            let length = rest.find(|letter| !is_of_word(letter)).unwrap_or(rest.len());
+            // The body of a function of PostgreSQL stands between two marks such as `$$`.
+            match rest[..length].strip_prefix('$').and_then(|tag| tag.find('$')) {
+                Some(end) => (Some(Token::Text), through(end + 2, &rest[..end + 2])),
+                None => (Some(Token::Word(rest[..length].to_owned())), length),
+            }
+        }
+        _ => (Some(Token::Mark(first)), first.len_utf8()),
+    }
+}
+
+/// A doubled quote stands for itself. So does `\'` for `mysql`, whereas Postgres ends a string there; what follows tells which it is.
+fn quoted_length(text: &str, quote: char) -> usize {
+    let mut letters = text.char_indices().skip(1);
+    while let Some((at, letter)) = letters.next() {
+        let after = &text[at + letter.len_utf8()..];
+        let ends_string = || {
+            after
+                .strip_prefix(quote)
+                .is_some_and(|next| next.starts_with([',', ')', ':', '\n']) || next.starts_with(" NOT"))
+        };
+        if (letter == quote && after.starts_with(quote)) || (letter == '\\' && !ends_string()) {
+            letters.next();
+        } else if letter == quote {
+            return at + 1;
+        }
+    }
+    text.len()
+}
+
+/// Returns the tokens that are in no brackets, with their indexes. The outermost brackets are among them.
+pub(super) fn top_level(tokens: &[Token]) -> Vec<(usize, &Token)> {
+    outside_brackets(tokens).collect()
+}
+
+fn outside_brackets(tokens: &[Token]) -> impl Iterator<Item = (usize, &Token)> {
+    let mut open = Vec::new();
+    tokens.iter().enumerate().filter(move |&(at, token)| {
+        let was_outside = open.is_empty();
+        let takes_types = || at > 0 && ["array", "struct", "range", "map"].iter().any(|word| tokens[at - 1].is(word));
+        match token {
+            Token::Mark('(') => open.push(')'),
+            Token::Mark('[') => open.push(']'),
+            Token::Mark('<') if takes_types() => open.push('>'),
+            Token::Mark(mark) if open.last() == Some(mark) => drop(open.pop()),
+            _ => {}
+        }
+        was_outside || open.is_empty()
+    })
+}
+
+/// Returns what stands in the brackets that open at the index `open`; `None` if they are not closed.
+pub(super) fn enclosed(tokens: &[Token], open: usize) -> Option<&[Token]> {
+    // Whether `<` is a bracket depends on the word before it.
+    let before = open.checked_sub(1)?;
+    let (length, close) = outside_brackets(&tokens[before..]).nth(2)?;
+    matches!(close, Token::Mark(')' | '>')).then(|| &tokens[open + 1..before + length])
+}
+
+/// Splits at the commas that are in no brackets. Each part comes with its index.
+pub(super) fn items(tokens: &[Token]) -> Vec<(usize, &[Token])> {
+    let commas = outside_brackets(tokens).filter(|(_, token)| **token == Token::Mark(',')).map(|(at, _)| at);
+    let mut start = 0;
+    let parts = commas.chain([tokens.len()]).map(|end| {
+        let first = std::mem::replace(&mut start, end + 1);
+        (first, &tokens[first..end])
+    });
+    parts.filter(|(_, part)| !part.is_empty()).collect()
+}
+
+/// Writes tokens as SQL again, for messages and comparisons.
+pub(super) fn text(tokens: &[Token]) -> String {
+    let mut text = String::new();
+    for token in tokens {
+        match token {
+            Token::Word(word) | Token::Name(word) => {
+                let is_apart = text.ends_with(|last: char| last.is_alphanumeric() || matches!(last, '_' | ')'));
+                text.extend([if is_apart { " " } else { "" }, word]);
+            }
+            Token::Text => text.push_str("'…'"),
+            Token::Mark(mark) => text.push(*mark),
+        }
+    }
+    text
+}
