@@ -169,7 +169,8 @@ def test_a_part_is_restored_into_a_registry_in_use(source, loss):
     else:
         source.purge("/subjects/orders-value")
     source.register("base", record("Base", "a"))
-    source.must("DELETE", "/subjects/base/versions/1")
+    if loss != "one version":
+        source.must("DELETE", "/subjects/base/versions/1")
     source.purge("/subjects/other")
     source.configure(":.:", compatibility="NONE")
     later = source.versions()["base", 2]

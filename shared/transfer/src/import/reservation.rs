@@ -6,18 +6,29 @@ use crate::inventory::Inventory;
 use registrar_client::{Failure, calls};
 use registrar_model::{IdRange, Subject};
 use serde_json::json;
+use std::collections::BTreeSet;
 
 pub(super) const SUBJECT: &str = "registrar-import-highest-id";
 
-/// Raises the counters of the target to the highest ids of the source, which may be skipped or permanently deleted.
+/// Raises the counters of the target to the highest ids of the source, which may be skipped, permanently deleted, or of a
+/// subject that has `failed`.
 /// The API has one way: a schema is imported with that id, and deleted. No record is valid under that schema.
-pub(super) async fn raise_counters(api: &Api, source: &Inventory, target: &Inventory) -> Result<(), Failure> {
+pub(super) async fn raise_counters(
+    api: &Api,
+    source: &Inventory,
+    target: &Inventory,
+    failed: &BTreeSet<&Subject>,
+) -> Result<(), Failure> {
     for (context, id) in &source.highest_ids {
         let subject = Subject::new(context.clone(), SUBJECT);
         if target.has_versions(&subject) {
             remove(api, &subject).await?;
         }
-        let copied = source.versions.iter().filter(|(key, _)| key.subject.context() == context).map(|(_, one)| &one.id);
+        let copied = source
+            .versions
+            .iter()
+            .filter(|(key, _)| key.subject.context() == context && !failed.contains(&key.subject))
+            .map(|(_, one)| &one.id);
         if copied.chain(target.highest_ids.get(context)).all(|reached| reached < id) {
             modes::switch(api, &subject).await?;
             let schema = json!({ "title": SUBJECT, "not": {} }).to_string();

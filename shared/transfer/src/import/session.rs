@@ -198,7 +198,8 @@ impl<'a> Session<'a> {
         let (api, source) = (&self.api, &wanted.inventory);
         self.journal.placeholders.extend(reservation::placeholders(source));
         self.file.save(&self.journal)?;
-        reservation::raise_counters(api, source, &target).await?;
+        let failed = plan.conflicts.iter().chain(&self.refused).map(|finding| &finding.subject).collect();
+        reservation::raise_counters(api, source, &target, &failed).await?;
         // These wait for the end of a watch, since the source may remove them. A read-only mode would refuse them.
         let mut refused = Box::pin(entries.write(api, source, &[EntryKind::Draft, EntryKind::Rule])).await?;
         // A context that stands for its subjects must stay in IMPORT until they have their own modes.

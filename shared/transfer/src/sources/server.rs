@@ -215,7 +215,10 @@ async fn drop_unset_level(api: &Api, subject: &Subject, part: &mut Inventory) ->
 /// Karapace and Apicurio answer a mode for every subject. Copies of these would override the target's top level.
 fn drop_inherited_modes(inventory: &mut Inventory) {
     let subjects: Vec<Subject> = inventory.subjects().into_iter().cloned().collect();
-    if has_guids(inventory) || subjects.iter().any(|subject| inventory.own_mode(subject).is_none()) {
+    if subjects.is_empty()
+        || has_guids(inventory)
+        || subjects.iter().any(|subject| inventory.own_mode(subject).is_none())
+    {
         return;
     }
     for subject in inventory.scopes().into_iter().filter(|scope| !scope.is_context()) {
