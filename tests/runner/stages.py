@@ -102,12 +102,15 @@ def compilations() -> list[Stage]:
 def with_program() -> list[Stage]:
     """These drive the release build from outside."""
     integration = f"{PYTEST} tests/integration --ignore {HELM}"
+    messages = f"{with_packages('messages')} {PYTEST} tests/messages --ignore tests/messages/test_kcat.py"
     transfer = f"{with_packages('glue')} {PYTEST} -s tests/transfer"
     encryption = f"{with_packages('encryption')} python"
     no_cases = f"echo {quote(f'left out: there is no {SHARED}/cases')}; exit {LEFT_OUT}"
     return [
         Stage("process", ["python tests/serve/durability/process.py"], needs=PROGRAM),
         Stage("integration", sample=[f"{integration} -m 'not long'"], long=[integration], tools=["curl"], needs=PROGRAM),
+        Stage("messages", sample=[messages], long=[f"REGISTRAR_LONG=1 {messages}"], tools=["python-messages"], needs=PROGRAM),
+        Stage("kcat", [f"{PYTEST} tests/messages/test_kcat.py"], tools=["kcat"], needs=PROGRAM),
         Stage("access", scripts("serve/access", "tls credentials commands audit pages"), tools=["curl"], needs=PROGRAM),
         Stage("readme", ["python tests/clients/readme.py", f"{encryption} tests/docs/sessions.py", "python tests/docs/mentions.py"],
               tools=["curl", "python-encryption"], needs=PROGRAM),

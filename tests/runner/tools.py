@@ -122,6 +122,7 @@ TOOLS: dict[str, Callable[[], None]] = {
     "python-glue": partial(python, "glue"),
     "python-install": partial(python, "install"),
     "python-lint": partial(python, "lint", "--no-compile"),
+    "python-messages": partial(python, "messages"),
     "python-metrics": partial(python, "metrics"),
     "python-ministack": partial(python, "ministack"),
     "node-browser": partial(node, "tests/browser"),

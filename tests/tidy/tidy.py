@@ -38,7 +38,7 @@ MAY_USE = {
                        "registrar-registry", "registrar-formats", "registrar-store", "registrar-model"},
     "registrar-lambda": {"registrar-access", "registrar-identity",
                          "registrar-dynamodb", "registrar-http", "registrar-registry", "registrar-store", "registrar-model"},
-    "registrar-codecs": {"registrar-formats", "registrar-model"},
+    "registrar-codecs": {"registrar-formats", "registrar-java-regex", "registrar-model"},
     "registrar-http-codecs": {"registrar-codecs", "registrar-http", "registrar-registry"},
     "registrar-codec": {"registrar-lambda", "registrar-http", "registrar-http-codecs"},
     "registrar-pages": {"registrar-access", "registrar-codecs", "registrar-formats", "registrar-http", "registrar-identity", "registrar-model"},

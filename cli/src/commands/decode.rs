@@ -3,136 +3,66 @@
 use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
-use crate::messages::schemas::{FetchedSchema, SchemaFlags};
-use crate::messages::streams::{Input, located, print_line, unfit};
-use crate::output::Output;
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
-use clap::{Args, ValueEnum};
-use registrar_client::RegistryClient;
-use registrar_codecs::{Decoded, Frame, SchemaId, SchemaKey, hex};
-use serde_json::json;
-use std::collections::hash_map::{Entry, HashMap};
+use crate::messages::catalog::Catalog;
+use crate::messages::decoder::{Decoder, RecordFlags};
+use crate::messages::glue::read_id_table;
+use crate::messages::progress::{MessageFlags, in_one_loop};
+use crate::messages::records::{self, WrittenAs};
+use crate::messages::schemas::SchemaFlags;
+use crate::messages::window::Printer;
+use crate::output::{Output, note};
+use clap::Args;
 use std::io::IsTerminal;
 use std::path::PathBuf;
+use tokio::runtime::Handle;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar decode message.bin", "registrar decode messages.txt --format base64"]))]
+#[command(after_help = online(&["registrar decode message.bin", "registrar decode messages.txt --format base64", "registrar decode records.json --keys --keep-going"]))]
 pub(crate) struct Decode {
     /// Files with messages; - is stdin
     #[arg(value_name = "FILE", default_value = "-")]
     files: Vec<PathBuf>,
-    /// How the bytes are written [default: raw, dump or hex, by the first bytes]
+    /// How the bytes are written [default: by the first bytes; length must be named]
     #[arg(long)]
     format: Option<WrittenAs>,
-    /// The header of the record that names the schema; the message then has no prefix
-    #[arg(long, value_name = "HEX", requires = "format", value_parser = |text: &str| hex::parse(text).map(Vec::into_boxed_slice))]
-    header: Option<Box<[u8]>>,
-    /// The message has neither prefix nor header
-    #[arg(long, requires = "format", conflicts_with = "header")]
-    bare: bool,
-    /// The type of a bare Protobuf message [default: the first of the schema]
-    #[arg(long, value_name = "NAME", requires = "bare", conflicts_with = "header")]
-    message_type: Option<String>,
+    #[command(flatten)]
+    record: RecordFlags,
+    #[command(flatten)]
+    messages: MessageFlags,
+    /// The CSV file that import --from-glue wrote, for messages in the frames of AWS Glue
+    #[arg(long, value_name = "FILE")]
+    id_table: Option<PathBuf>,
     #[command(flatten)]
     schema: SchemaFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
 
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum WrittenAs {
-    /// One message on each line
-    Hex,
-    /// One message on each line
-    Base64,
-    /// One message in each file
-    Raw,
-    /// One message in each file, as xxd or hexdump -C print it, or as hex over several lines
-    Dump,
-}
-
-impl WrittenAs {
-    fn detect(start: &[u8]) -> Self {
-        if start.first().is_some_and(|byte| !byte.is_ascii_graphic() && !byte.is_ascii_whitespace()) {
-            return Self::Raw;
-        }
-        let start = start.trim_ascii_start();
-        if start.starts_with(b"00000000: ") || start.starts_with(b"00000000  ") { Self::Dump } else { Self::Hex }
-    }
-
-    fn read(self, written: Vec<u8>) -> Result<Vec<u8>, Failure> {
-        let bytes = match self {
-            Self::Raw => Ok(written),
-            Self::Base64 => STANDARD.decode(written.trim_ascii()).map_err(|error| format!("not base64: {error}")),
-            Self::Hex | Self::Dump => {
-                hex::parse_dump(&String::from_utf8_lossy(&written)).map_err(|error| error.to_string())
-            }
-        };
-        Ok(bytes.map_err(|why| format!("{why}; see --format"))?)
-    }
-}
-
 impl Decode {
-    pub(crate) async fn run(self) -> Result<(), Failure> {
-        let mut decoder = Decoder { flags: &self, client: self.server.open().await?, schemas: HashMap::new() };
-        for file in &self.files {
-            decoder.file(Input::open(file)?).await?;
-        }
-        Ok(())
-    }
-}
-
-struct Decoder<'a> {
-    flags: &'a Decode,
-    client: RegistryClient,
-    schemas: HashMap<Option<SchemaKey>, FetchedSchema>,
-}
-
-impl Decoder<'_> {
-    async fn file(&mut self, mut input: Input) -> Result<(), Failure> {
-        let format = self.flags.format.unwrap_or(WrittenAs::detect(input.start()?));
-        if matches!(format, WrittenAs::Raw | WrittenAs::Dump) {
-            return self.message(format, input.all()?).await.map_err(|failure| located(&input.name, &failure));
-        }
-        let may_be_empty = self.flags.bare || self.flags.header.is_some();
-        let mut number = 0_u64;
-        while let Some(line) = input.line()? {
-            number += 1;
-            if may_be_empty || !line.trim_ascii().is_empty() {
-                let done = self.message(format, line).await;
-                done.map_err(|failure| located(format_args!("{}, line {number}", input.name), &failure))?;
-            }
-        }
-        Ok(())
+    pub(crate) fn run(&self) -> Result<(), Failure> {
+        in_one_loop(|runtime| self.decode(runtime))
     }
 
-    async fn message(&mut self, format: WrittenAs, written: Vec<u8>) -> Result<(), Failure> {
-        let (flags, message) = (self.flags, format.read(written)?);
-        let (key, frame) = if flags.bare {
-            (None, Frame::bare(&message, flags.message_type.as_deref()))
-        } else {
-            Frame::read(&message, flags.header.as_deref()).map(|(key, frame)| (Some(key), frame)).map_err(unfit)?
+    fn decode(&self, runtime: &Handle) -> Result<(), Failure> {
+        let (id_table, output) = (self.id_table.as_deref().map(read_id_table).transpose()?, self.server.output);
+        let mut decoder = Decoder {
+            flags: &self.record,
+            catalog: Catalog::new(&self.schema, &self.server, runtime, id_table),
+            options: self.record.applied_to(self.messages.options()),
+            output,
+            is_indented: matches!(output, Output::Table) && std::io::stdout().is_terminal(),
+            progress: self.messages.progress(),
+            out: Printer::default(),
+            unknown_fields: 0,
         };
-        let key = flags.schema.key(key);
-        let schema = match self.schemas.entry(key) {
-            Entry::Occupied(known) => known.into_mut(),
-            Entry::Vacant(new) => new.insert(flags.schema.fetch(&self.client, key).await?),
-        };
-        show(flags.server.output, schema, schema.codec.decode(frame).map_err(unfit)?)
-    }
-}
-
-fn show(output: Output, schema: &FetchedSchema, Decoded { value, message_type }: Decoded) -> Result<(), Failure> {
-    match output {
-        Output::Table if std::io::stdout().is_terminal() => print_line(format_args!("{value:#}")),
-        Output::Table => print_line(value),
-        Output::Json => print_line(json!({
-            "id": schema.id.map(SchemaId::get),
-            "guid": schema.guid.map(|guid| guid.to_string()),
-            "schemaType": schema.schema_type.name(),
-            "messageType": message_type,
-            "value": value,
-        })),
+        let done = self.files.iter().try_for_each(|file| records::read(file, self.format, &mut decoder));
+        let verdict = decoder.progress.finish(done, "decoded", &mut decoder.out);
+        if decoder.unknown_fields > 0 {
+            note(&format!(
+                "warning: Protobuf fields that their schema does not have are left out: {}",
+                decoder.unknown_fields
+            ));
+        }
+        verdict
     }
 }

@@ -3,15 +3,16 @@
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
+use crate::messages::progress::{MessageFlags, Progress, in_one_loop, refused};
 use crate::messages::schemas::{FetchedSchema, SchemaFlags};
-use crate::messages::streams::{Input, located, print, print_line, unfit};
+use crate::messages::window::{Printer, Window};
 use crate::output::{Output, note};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::{Args, ValueEnum};
 use registrar_codecs::{SchemaId, SchemaKey, hex};
-use serde_json::{Value, json};
-use std::path::PathBuf;
+use serde_json::json;
+use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar encode order.json --subject orders-value"]))]
@@ -30,6 +31,8 @@ pub(crate) struct Encode {
     /// How the bytes are written
     #[arg(long, default_value = "hex")]
     format: WrittenAs,
+    #[command(flatten)]
+    messages: MessageFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -60,42 +63,75 @@ impl Encode {
             return Err(Exit::Usage.because("--output json needs --format hex or base64"));
         }
         let schema = self.schema.fetch(&self.server.open().await?, self.schema.key(None)).await?;
-        let mut is_first = true;
-        for file in &self.files {
-            let input = Input::open(file)?;
-            let name = input.name.clone();
-            for (number, value) in (1_u64..).zip(input.values()) {
-                let done = self.encode(&schema, &value?, std::mem::take(&mut is_first));
-                done.map_err(|failure| located(format_args!("{name}, value {number}"), &failure))?;
-            }
+        in_one_loop(|_| {
+            let mut run = Run {
+                flags: &self,
+                schema,
+                progress: self.messages.progress(),
+                out: Printer::default(),
+                is_first: true,
+            };
+            let done = self.files.iter().try_for_each(|file| run.file(file));
+            run.progress.finish(done, "encoded", &mut run.out)
+        })
+    }
+}
+
+struct Run<'a> {
+    flags: &'a Encode,
+    schema: FetchedSchema,
+    progress: Progress,
+    out: Printer,
+    is_first: bool,
+}
+
+impl Run<'_> {
+    fn file(&mut self, path: &Path) -> Result<(), Failure> {
+        let (mut input, mut number) = (Window::open(path, true)?, 0_u64);
+        while let Some(length) = input.next_json(&mut self.out)? {
+            number += 1;
+            let done = self.encode(&input.bytes()[..length]);
+            self.progress.count(done, format_args!("{}, value {number}", input.name), &mut self.out)?;
+            input.consume(length);
         }
         Ok(())
     }
 
-    fn encode(&self, schema: &FetchedSchema, value: &Value, is_first: bool) -> Result<(), Failure> {
-        let (message, header) = self.framed(schema, value)?;
+    fn encode(&mut self, json: &[u8]) -> Result<(), Failure> {
+        let (message, header) = self.framed(json)?;
+        let (output, is_first) = (self.flags.server.output, std::mem::take(&mut self.is_first));
+        let (start, out) = (self.out.0.len(), &mut self.out.0);
         // All messages have the same header.
-        if let (Some(header), Output::Table, true) = (&header, self.server.output, is_first) {
+        if let (Some(header), Output::Table, true) = (&header, output, is_first) {
             note(&format!("the header __key_schema_id or __value_schema_id is {header}"));
         }
-        let text = match self.format {
-            WrittenAs::Hex => hex::print(&message),
-            WrittenAs::Base64 => STANDARD.encode(message),
-            WrittenAs::Raw if is_first => return print(&message),
+        match self.flags.format {
+            WrittenAs::Hex => hex::append(out, &message),
+            WrittenAs::Base64 => out.extend_from_slice(STANDARD.encode(message).as_bytes()),
+            WrittenAs::Raw if is_first => {
+                out.extend_from_slice(&message);
+                return Ok(());
+            }
             WrittenAs::Raw => {
                 return Err(Exit::Usage.because("--format raw takes one value, since nothing separates messages"));
             }
-        };
-        match self.server.output {
-            Output::Table => print_line(text),
-            Output::Json => print_line(json!({"id": schema.id.map(SchemaId::get), "message": text, "header": header})),
         }
+        if matches!(output, Output::Json) {
+            let text = String::from_utf8_lossy(&out.split_off(start)).into_owned();
+            let line = json!({"id": self.schema.id.map(SchemaId::get), "message": text, "header": header});
+            out.extend_from_slice(line.to_string().as_bytes());
+        }
+        out.push(b'\n');
+        Ok(())
     }
 
     /// Returns the message, and its header in hex.
-    fn framed(&self, schema: &FetchedSchema, value: &Value) -> Result<(Vec<u8>, Option<String>), Failure> {
-        let encoded = schema.codec.encode(value, self.message_type.as_deref()).map_err(unfit)?;
-        Ok(match self.framing {
+    fn framed(&self, json: &[u8]) -> Result<(Vec<u8>, Option<String>), Failure> {
+        let (flags, schema) = (self.flags, &self.schema);
+        let encoded = schema.codec.encode_text(json, flags.message_type.as_deref(), flags.messages.options());
+        let encoded =
+            encoded.map_err(|error| if error.is_syntax() { error.to_string().into() } else { refused(&error) })?;
+        Ok(match flags.framing {
             Framing::Prefix => (encoded.with_prefix(SchemaKey::Id(schema.id.ok_or("the registry tells no id")?)), None),
             Framing::Header => {
                 let header = encoded

@@ -195,7 +195,7 @@ impl ToolCommand {
             Self::Man(command) => command.run(),
             Self::Backup(command) => command.run(),
             Self::Encode(command) => command.run().await,
-            Self::Decode(command) => command.run().await,
+            Self::Decode(command) => command.run(),
             Self::Infer(command) => command.run().await,
             Self::Keys(command) => command.run().await,
             Self::Table(command) => command.run().await,

@@ -1,5 +1,16 @@
-//! What `encode`, `decode` and `infer` share (`docs/guides/codecs.md`). They compute here and only fetch schemas, so any registry
-//! will do.
+//! The parts of `encode` and `decode` (`docs/guides/codecs.md`). They compute here and only fetch schemas, so any registry will do.
 
+pub(crate) mod catalog;
+pub(crate) mod decoder;
+pub(crate) mod glue;
+pub(crate) mod progress;
+pub(crate) mod records;
 pub(crate) mod schemas;
-pub(crate) mod streams;
+pub(crate) mod window;
+
+use crate::failure::{Exit, Failure};
+
+/// Returns the failure for data that a codec refuses.
+fn unfit(problem: impl std::fmt::Display) -> Failure {
+    Exit::Finding.because(registrar_text::printable_line(&problem.to_string()))
+}

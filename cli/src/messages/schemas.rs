@@ -7,7 +7,7 @@ use registrar_client::{RegistryClient, Transport, Whole, calls};
 use registrar_codecs::{Codec, Guid, SchemaId, SchemaKey, SchemaType};
 use registrar_model::{ContextName, VersionSpec};
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(crate) struct SchemaFlags {
     /// The subject of the schema; for an id also a context, such as :.staging:
     #[arg(long)]
@@ -16,11 +16,15 @@ pub(crate) struct SchemaFlags {
     #[arg(long, requires = "subject", group = "schema", value_parser = version)]
     version: Option<String>,
     /// Use the schema with this id
-    #[arg(long, group = "schema", value_parser = |text: &str| text.parse().ok().and_then(SchemaId::new).ok_or("not a schema id"))]
+    #[arg(long, group = "schema", value_parser = id)]
     id: Option<SchemaId>,
     /// Use the schema with this guid
     #[arg(long, group = "schema", value_parser = |text: &str| Guid::parse(text).ok_or("not a guid"))]
     guid: Option<Guid>,
+}
+
+pub(crate) fn id(text: &str) -> Result<SchemaId, &'static str> {
+    text.parse().ok().and_then(SchemaId::new).ok_or("not a schema id")
 }
 
 fn version(text: &str) -> Result<String, &'static str> {
@@ -36,10 +40,25 @@ pub(crate) struct FetchedSchema {
     pub(crate) guid: Option<Guid>,
 }
 
+impl FetchedSchema {
+    pub(crate) fn unregistered(codec: Codec, schema_type: SchemaType) -> Self {
+        Self { codec, schema_type, id: None, guid: None }
+    }
+}
+
 /// A schema, and its id if the registry tells it.
 type Found = (SchemaString<'static>, Option<SchemaId>);
 
 impl SchemaFlags {
+    pub(crate) fn in_subject(subject: &str, version: Option<&str>) -> Self {
+        Self { subject: Some(subject.to_owned()), version: version.map(str::to_owned), id: None, guid: None }
+    }
+
+    /// Whether the flags override the schema that a message names.
+    pub(crate) fn is_chosen(&self) -> bool {
+        self.version.is_some() || self.id.is_some() || self.guid.is_some()
+    }
+
     /// Returns the key to fetch by, for a message that has the key `written`; `None` for a version of the subject.
     pub(crate) fn key(&self, written: Option<SchemaKey>) -> Option<SchemaKey> {
         self.id.map(SchemaKey::Id).or(self.guid.map(SchemaKey::Guid)).or(written).filter(|_| self.version.is_none())
@@ -63,7 +82,7 @@ impl SchemaFlags {
         let referenced = client.referenced_texts(found.subject.as_deref(), found.references).await?;
         let language = &found.schema_type;
         let schema_type = SchemaType::parse(language).ok_or_else(|| format!("there is no codec for {language:?}"))?;
-        let codec = Codec::new(schema_type, &found.schema, &referenced).map_err(super::streams::unfit)?;
+        let codec = Codec::new(schema_type, &found.schema, &referenced).map_err(super::unfit)?;
         Ok(FetchedSchema { codec, schema_type, id, guid: found.guid.as_deref().and_then(Guid::parse) })
     }
 }

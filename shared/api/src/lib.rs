@@ -47,7 +47,7 @@ pub use entries::Entries;
 pub use error::ErrorBody;
 pub use error_code::ErrorCode;
 pub use key_registry::{Dek, Kek};
-pub use messages::{DecodedMessage, EncodedMessage, InferredSchema};
+pub use messages::{DecodedMessage, EncodedMessage, ExactJson, InferredSchema};
 pub use nullable::or_null;
 pub use read::{Declared, declared};
 pub use schema::{

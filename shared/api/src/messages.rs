@@ -5,7 +5,7 @@ use crate::Text;
 use crate::describe::choice;
 use crate::read::{avro, or_avro};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::value::RawValue;
 
 /// A message in the wire format.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,8 +39,25 @@ pub struct DecodedMessage<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message_type: Option<Text<'a>>,
     /// The message as JSON.
-    pub value: Value,
+    #[cfg_attr(feature = "schemars", schemars(with = "serde_json::Value"))]
+    pub value: ExactJson,
+    /// How many Protobuf fields are left out because the schema does not have them; absent if none is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unknown_fields: Option<u32>,
 }
+
+/// JSON as text, so that its numbers keep their digits.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct ExactJson(pub Box<RawValue>);
+
+impl PartialEq for ExactJson {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.get() == other.0.get()
+    }
+}
+
+impl Eq for ExactJson {}
 
 /// A schema, as the body of a registration has it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

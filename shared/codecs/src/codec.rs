@@ -2,10 +2,12 @@
 
 use crate::avro::AvroCodec;
 use crate::error::{CodecError, Result};
-use crate::frame::{Encoded, Frame, MessageType};
+use crate::frame::{Encoded, Extent, Frame, MessageType};
 use crate::json::JsonCodec;
-use crate::limits::{MAX_SCHEMA_BYTES, Tally, check_length, on_deep_stack};
+use crate::limits::{MAX_SCHEMA_BYTES, Tally, VALUE_STACK_BYTES, check_length, on_deep_stack, with_stack};
+use crate::options::JsonOptions;
 use crate::protobuf::ProtobufCodec;
+use crate::text::{self, Json, exact};
 use registrar_formats::{NamedText, Schema, Strictness};
 use registrar_model::SchemaType;
 use serde_json::Value;
@@ -29,7 +31,7 @@ pub struct Codec(Language);
 enum Language {
     Avro(AvroCodec),
     Json(JsonCodec),
-    Protobuf(ProtobufCodec),
+    Protobuf(Box<ProtobufCodec>),
 }
 
 /// The content of a message.
@@ -39,6 +41,16 @@ pub struct Decoded {
     pub value: Value,
     /// The full name of its type; `None` except for Protobuf.
     pub message_type: Option<String>,
+}
+
+/// What [`Codec::decode_text`] found beside the value.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Printed<'a> {
+    /// The full name of the message's type; `None` except for Protobuf.
+    pub message_type: Option<&'a str>,
+    /// How many Protobuf fields are left out because the schema does not have them.
+    pub unknown_fields: usize,
 }
 
 impl Codec {
@@ -53,7 +65,7 @@ impl Codec {
         on_deep_stack(|| match parse().map_err(CodecError::of_schema)? {
             Schema::Avro(schema) => AvroCodec::new(&schema.with_full_names()).map(Language::Avro),
             Schema::Json(schema) => JsonCodec::new(schema.text(), references).map(Language::Json),
-            Schema::Protobuf(schema) => ProtobufCodec::new(&schema).map(Language::Protobuf),
+            Schema::Protobuf(schema) => ProtobufCodec::new(&schema).map(|codec| Language::Protobuf(codec.into())),
             _ => Err(CodecError::of_schema("its language has no codec")),
         })
         .map(Self)
@@ -62,29 +74,108 @@ impl Codec {
     /// Encodes a value that fits the schema. `message_type` names a Protobuf message, with or without its package; if it is
     /// `None`, the first of the file is meant.
     pub fn encode(&self, value: &Value, message_type: Option<&str>) -> Result<Encoded> {
+        with_stack(VALUE_STACK_BYTES, || {
+            Tally::default().count_all(value, 0)?;
+            self.encode_json(&Json::of(value), message_type, JsonOptions::default())
+        })
+    }
+
+    /// Encodes the text of a value, whose numbers keep all their digits.
+    ///
+    /// ```
+    /// use registrar_codecs::{Codec, Frame, JsonOptions, SchemaType};
+    ///
+    /// let schema = r#"{"type": "bytes", "logicalType": "decimal", "precision": 20, "scale": 3}"#;
+    /// let codec = Codec::new(SchemaType::Avro, schema, &[])?;
+    /// let payload = codec.encode_text(b"99999999999999.999", None, JsonOptions::default())?.payload;
+    /// let mut text = Vec::new();
+    /// codec.decode_text(Frame::bare(&payload, None), None, JsonOptions::default(), &mut text)?;
+    /// assert_eq!(text, br#""99999999999999.999""#);
+    /// # Ok::<(), registrar_codecs::CodecError>(())
+    /// ```
+    pub fn encode_text(&self, json: &[u8], message_type: Option<&str>, options: JsonOptions) -> Result<Encoded> {
+        with_stack(VALUE_STACK_BYTES, || self.encode_json(&text::parse(json)?, message_type, options))
+    }
+
+    fn encode_json(&self, value: &Json<'_>, message_type: Option<&str>, options: JsonOptions) -> Result<Encoded> {
         self.check_message_type(message_type)?;
-        Tally::default().count_all(value, 0)?;
-        let without_indexes = |payload| Encoded { payload, indexes: Vec::new() };
-        let encoded = on_deep_stack(|| match &self.0 {
-            Language::Avro(codec) => codec.encode(value).map(without_indexes),
-            Language::Json(codec) => codec.encode(value).map(without_indexes),
-            Language::Protobuf(codec) => codec.encode(value, message_type),
-        })?;
+        let encoded = match &self.0 {
+            Language::Avro(codec) => without_indexes(codec.encode(value, options)?),
+            Language::Json(codec) => without_indexes(codec.encode(value)?),
+            Language::Protobuf(codec) => codec.encode(value, message_type)?,
+        };
         check_length(&encoded.payload)?;
         Ok(encoded)
     }
 
-    /// Decodes a message that was written with the schema. Bytes after its end are an error.
+    /// Decodes a message that was written with the schema. Bytes after its end are an error, and so is a number of a JSON
+    /// message that a `Value` would round.
     pub fn decode(&self, frame: Frame<'_>) -> Result<Decoded> {
+        let mut json = Vec::new();
+        let message_type =
+            self.decode_text(frame, None, JsonOptions::default(), &mut json)?.message_type.map(str::to_owned);
+        let value = with_stack(VALUE_STACK_BYTES, || match self.0 {
+            Language::Json(_) => text::parse(&json)?.to_value(exact),
+            _ => serde_json::from_slice(&json).map_err(CodecError::new),
+        })?;
+        Ok(Decoded { value, message_type })
+    }
+
+    /// Appends a message to `out` as one line of JSON in UTF-8, without control characters. After an error `out` is as before.
+    ///
+    /// With a `reader`, the value is the one that a consumer with that schema gets: Avro is resolved, Protobuf is read as the
+    /// reader's message of the same name, and JSON must fit both schemas.
+    pub fn decode_text<'a>(
+        &'a self,
+        frame: Frame<'_>,
+        reader: Option<&'a Self>,
+        options: JsonOptions,
+        out: &mut Vec<u8>,
+    ) -> Result<Printed<'a>> {
         if let MessageType::Named(name) = frame.message_type {
             self.check_message_type(name)?;
         }
-        let without_type = |value| Decoded { value, message_type: None };
-        on_deep_stack(|| match &self.0 {
-            Language::Avro(codec) => codec.decode(frame.body).map(without_type),
-            Language::Json(codec) => codec.decode(frame.body).map(without_type),
-            Language::Protobuf(codec) => codec.decode(frame),
+        let start = out.len();
+        let plain = |()| Printed::default();
+        let printed = with_stack(VALUE_STACK_BYTES, || match (&self.0, reader.map(|reader| &reader.0)) {
+            (Language::Avro(codec), None) => codec.decode(frame, None, options, out).map(plain),
+            (Language::Avro(codec), Some(Language::Avro(reader))) => {
+                codec.decode(frame, Some(reader), options, out).map(plain)
+            }
+            (Language::Json(codec), None) => codec.decode(frame.body, None, out).map(plain),
+            (Language::Json(codec), Some(Language::Json(reader))) => {
+                codec.decode(frame.body, Some(reader), out).map(plain)
+            }
+            (Language::Protobuf(codec), None) => codec.decode(frame, None, options, out),
+            (Language::Protobuf(codec), Some(Language::Protobuf(reader))) => {
+                codec.decode(frame, Some(reader), options, out)
+            }
+            _ => Err(CodecError::new("the reader's schema is of another language than the writer's")),
+        });
+        printed.inspect_err(|_| out.truncate(start))
+    }
+
+    /// Finds the end of the message with which `frame` begins, without checking its content. A Protobuf message ends only before
+    /// a line feed, as `kcat` prints it. `is_all` says that no more bytes will come; if they are needed, the error
+    /// [is cut off](CodecError::is_cut_off).
+    pub fn extent(&self, frame: Frame<'_>, is_all: bool) -> Result<Extent> {
+        with_stack(VALUE_STACK_BYTES, || match &self.0 {
+            Language::Avro(codec) => codec.extent(frame),
+            Language::Json(_) => {
+                Ok(text::json_length(frame.body)
+                    .map_or(Extent::Open, |end| Extent::Ends { rest: frame.body.len() - end }))
+            }
+            Language::Protobuf(codec) => codec.extent(frame, is_all),
         })
+    }
+
+    /// Returns the payload of a frame unchanged and unchecked, ready for Confluent's prefix.
+    pub fn reframed(&self, frame: Frame<'_>) -> Result<Encoded> {
+        match &self.0 {
+            Language::Avro(codec) => Ok(without_indexes(codec.payload(frame)?.to_vec())),
+            Language::Json(_) => Ok(without_indexes(frame.body.to_vec())),
+            Language::Protobuf(codec) => codec.reframed(frame),
+        }
     }
 
     /// Returns a plausible value that [`encode`](Self::encode) accepts, always the same for one schema. For Protobuf it is of
@@ -112,4 +203,8 @@ impl Codec {
         }
         Ok(())
     }
+}
+
+fn without_indexes(payload: Vec<u8>) -> Encoded {
+    Encoded { payload, indexes: Vec::new() }
 }

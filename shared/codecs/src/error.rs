@@ -13,11 +13,41 @@ pub struct CodecError {
     problem: String,
     /// The members and indexes that lead to the problem, the innermost first.
     path: Vec<String>,
+    cause: Cause,
+}
+
+/// What a caller may want to tell apart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Cause {
+    Other,
+    CutOff,
+    Syntax,
+    AvroJson,
 }
 
 impl CodecError {
+    /// Whether the bytes end within the message, so that more of them may help.
+    pub fn is_cut_off(&self) -> bool {
+        self.cause == Cause::CutOff
+    }
+
+    /// Whether a text is not JSON at all.
+    pub fn is_syntax(&self) -> bool {
+        self.cause == Cause::Syntax
+    }
+
+    /// Whether the value would be read if [`JsonOptions::avro_json`](crate::JsonOptions::avro_json) were chosen.
+    pub fn needs_avro_json(&self) -> bool {
+        self.cause == Cause::AvroJson
+    }
+
+    pub(crate) fn caused(self, cause: Cause) -> Self {
+        Self { cause, ..self }
+    }
+
+    #[cold]
     pub(crate) fn new(problem: impl fmt::Display) -> Self {
-        Self { problem: shortened(&problem.to_string()), path: Vec::new() }
+        Self { problem: shortened(&problem.to_string()), path: Vec::new(), cause: Cause::Other }
     }
 
     pub(crate) fn of_schema(problem: impl fmt::Display) -> Self {

@@ -1,6 +1,6 @@
 //! Confluent's wire format: the bytes that name the schema, in front of a message or in a header of its record.
 
-use crate::error::{CodecError, Result};
+use crate::error::{Cause, CodecError, Result};
 use registrar_model::{Guid, SchemaId};
 
 const MAGIC_OF_ID: u8 = 0;
@@ -18,7 +18,7 @@ pub enum SchemaKey {
 impl SchemaKey {
     /// Returns the key at the start of `bytes`, and the rest.
     fn split<'a>(bytes: &'a [u8], place: &str) -> Result<(Self, &'a [u8])> {
-        let short = || CodecError::new(format_args!("the {place} is too short to name a schema"));
+        let short = || CodecError::new(format_args!("the {place} is too short to name a schema")).caused(Cause::CutOff);
         match bytes.split_first().ok_or_else(short)? {
             (&MAGIC_OF_ID, rest) => {
                 let (id, rest) = rest.split_first_chunk().ok_or_else(short)?;
@@ -51,6 +51,27 @@ pub(crate) enum MessageType<'a> {
     Indexes(&'a [u8]),
     /// `None` for the first message of the file.
     Named(Option<&'a str>),
+    /// The body begins with its position among all messages of the file, sorted by their full names.
+    SortedPosition,
+    /// Nowhere, as in an Avro container file.
+    Datum,
+}
+
+/// How far a message reaches into bytes that may have others after it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Extent {
+    /// The message ends by itself, or before a line feed.
+    Ends {
+        /// How many bytes follow it.
+        rest: usize,
+    },
+    /// All the bytes belong to it, and more of them could.
+    Open,
+}
+
+/// Returns what follows the line that `kcat` prints for a tombstone: an empty one, or `NULL`.
+pub fn after_tombstone(bytes: &[u8]) -> Option<&[u8]> {
+    bytes.strip_prefix(b"\n").or_else(|| bytes.strip_prefix(b"NULL\n"))
 }
 
 impl<'a> Frame<'a> {
@@ -68,6 +89,16 @@ impl<'a> Frame<'a> {
     pub fn bare(payload: &'a [u8], message_type: Option<&'a str>) -> Self {
         Self { body: payload, message_type: MessageType::Named(message_type) }
     }
+
+    /// Takes what follows the 18 bytes of AWS Glue's prefix, after it was decompressed.
+    pub fn glue(data: &'a [u8]) -> Self {
+        Self { body: data, message_type: MessageType::SortedPosition }
+    }
+
+    /// Takes a value of an Avro container file.
+    pub fn datum(bytes: &'a [u8]) -> Self {
+        Self { body: bytes, message_type: MessageType::Datum }
+    }
 }
 
 /// A value in the encoding of its language.
@@ -82,14 +113,19 @@ pub struct Encoded {
 impl Encoded {
     /// Returns the value of the header that goes with the bare [`payload`](Self::payload).
     pub fn header(&self, key: SchemaKey) -> Vec<u8> {
-        match key {
-            SchemaKey::Id(id) => [&[MAGIC_OF_ID][..], &id.get().to_be_bytes(), &self.indexes].concat(),
-            SchemaKey::Guid(Guid(guid)) => [&[MAGIC_OF_GUID][..], &guid, &self.indexes].concat(),
-        }
+        self.between(key, &[])
     }
 
     /// Returns the message with its prefix.
     pub fn with_prefix(&self, key: SchemaKey) -> Vec<u8> {
-        [&self.header(key)[..], &self.payload].concat()
+        self.between(key, &self.payload)
+    }
+
+    /// Returns the indexes between the key and `payload`.
+    fn between(&self, key: SchemaKey, payload: &[u8]) -> Vec<u8> {
+        match key {
+            SchemaKey::Id(id) => [&[MAGIC_OF_ID][..], &id.get().to_be_bytes(), &self.indexes, payload].concat(),
+            SchemaKey::Guid(Guid(guid)) => [&[MAGIC_OF_GUID][..], &guid, &self.indexes, payload].concat(),
+        }
     }
 }

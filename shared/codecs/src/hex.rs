@@ -13,15 +13,51 @@ use crate::limits::MAX_MESSAGE_BYTES;
 
 /// Returns two lower-case digits for each byte.
 pub fn print(bytes: &[u8]) -> String {
-    bytes
-        .iter()
-        .flat_map(|byte| [byte >> 4, byte & 15])
-        .filter_map(|digit| char::from_digit(digit.into(), 16))
-        .collect()
+    bytes.iter().flat_map(|byte| digits(*byte)).map(char::from).collect()
+}
+
+/// Appends what [`print()`] returns.
+pub fn append(out: &mut Vec<u8>, bytes: &[u8]) {
+    out.reserve(2 * bytes.len());
+    for byte in bytes {
+        out.extend_from_slice(&digits(*byte));
+    }
+}
+
+fn digits(byte: u8) -> [u8; 2] {
+    const DIGITS: &[u8; 16] = b"0123456789abcdef";
+    [DIGITS[usize::from(byte >> 4)], DIGITS[usize::from(byte & 15)]]
+}
+
+/// Reads pairs of digits with nothing between them, which is the usual case.
+fn parse_dense(text: &[u8]) -> Option<Vec<u8>> {
+    // A table has no branches to mispredict.
+    const VALUES: [u8; 256] = {
+        let (mut values, mut value) = ([u8::MAX; 256], 0);
+        while value < 16 {
+            let digit = if value < 10 { b'0' + value } else { b'a' + value - 10 };
+            (values[digit as usize], values[digit.to_ascii_uppercase() as usize]) = (value, value);
+            value += 1;
+        }
+        values
+    };
+    let (pairs, []) = text.as_chunks() else { return None };
+    let mut bytes = Vec::with_capacity(pairs.len());
+    for &[high, low] in pairs {
+        let (high, low) = (VALUES[usize::from(high)], VALUES[usize::from(low)]);
+        if high | low > 15 {
+            return None;
+        }
+        bytes.push((high << 4) | low);
+    }
+    Some(bytes)
 }
 
 /// Reads pairs of digits. White space, commas, colons, `0x` and `\x` may stand between them.
 pub fn parse(text: &str) -> Result<Vec<u8>> {
+    if let Some(bytes) = parse_dense(text.as_bytes()) {
+        return Ok(bytes);
+    }
     let text = text.replace("0x", " ").replace("\\x", " ").replace([',', ':'], " ");
     let byte = |pair: &[u8]| {
         let digit = |index: usize| char::from(*pair.get(index)?).to_digit(16);

@@ -17,11 +17,14 @@
 //! # Ok::<(), registrar_codecs::CodecError>(())
 //! ```
 //!
-//! Messages may be hostile: see [`limits`]. The first Avro codec sets the limits of `apache-avro`, which hold for the whole
-//! process. If the process has decoded Avro before, the limits of that time stay.
+//! A `serde_json::Value` rounds long numbers, so [`Codec::encode_text`] and [`Codec::decode_text`] work on JSON as text.
+//!
+//! Messages may be hostile: see [`limits`].
 //! A check by a JSON Schema ends at its limit by unwinding, so do not build with `panic = "abort"`.
 
 mod avro;
+mod binary;
+mod calendar;
 mod codec;
 mod error;
 mod example;
@@ -30,10 +33,14 @@ pub mod hex;
 pub mod infer;
 mod json;
 pub mod limits;
+mod options;
 mod protobuf;
+mod text;
 
-pub use codec::{Codec, Decoded};
+pub use codec::{Codec, Decoded, Printed};
 pub use error::CodecError;
-pub use frame::{Encoded, Frame, SchemaKey};
+pub use frame::{Encoded, Extent, Frame, SchemaKey, after_tombstone};
+pub use options::{AvroJson, JsonOptions};
 pub use registrar_formats::NamedText;
 pub use registrar_model::{Guid, SchemaId, SchemaType};
+pub use text::json_length;

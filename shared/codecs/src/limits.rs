@@ -22,13 +22,30 @@ pub const MAX_PATTERN_BYTES: usize = 64 << 20;
 
 pub(crate) const BYTES_PER_VALUE: usize = 64;
 /// Only the pages that are used take memory.
-pub(crate) const STACK_BYTES: usize = 128 << 20;
+const STACK_BYTES: usize = 128 << 20;
+/// Enough for a value of [`MAX_DEPTH`] levels, also without optimization.
+pub(crate) const VALUE_STACK_BYTES: usize = 1 << 20;
 /// The libraries copy a part of a schema once for each level above it.
 const MAX_SCHEMA_VALUES_TIMES_LEVELS: usize = 2_000_000;
 
-/// Runs `work` on a stack of its own: the libraries recurse, and the stack of the caller may be small.
-pub(crate) fn on_deep_stack<T>(work: impl FnOnce() -> T) -> T {
+/// Runs `work` on a stack of its own, which is deep enough for any schema.
+///
+/// A codec maps such a stack itself whenever that of its caller is too small. That takes longer than a small message does, so
+/// run a loop over many messages within this function.
+pub fn on_deep_stack<T>(work: impl FnOnce() -> T) -> T {
     stacker::grow(STACK_BYTES, work)
+}
+
+/// Runs `work` on the current stack if that has so many bytes left.
+pub(crate) fn with_stack<T>(bytes: usize, work: impl FnOnce() -> T) -> T {
+    stacker::maybe_grow(bytes, STACK_BYTES, work)
+}
+
+pub(crate) fn check_depth(depth: usize) -> Result<()> {
+    if depth > MAX_DEPTH {
+        return Err(CodecError::new(format_args!("nested more than {MAX_DEPTH} levels deep")));
+    }
+    Ok(())
 }
 
 /// The values that one pass over a message has seen.
@@ -38,10 +55,13 @@ pub(crate) struct Tally(usize);
 impl Tally {
     /// Counts a value with so many bytes of text, below `depth` others.
     pub(crate) fn count(&mut self, bytes: usize, depth: usize) -> Result<()> {
-        if depth > MAX_DEPTH {
-            return Err(CodecError::new(format_args!("nested more than {MAX_DEPTH} levels deep")));
-        }
+        check_depth(depth)?;
         self.add(1 + bytes / BYTES_PER_VALUE)
+    }
+
+    /// Counts more text of a value that is already counted.
+    pub(crate) fn text(&mut self, bytes: usize) -> Result<()> {
+        self.add(bytes / BYTES_PER_VALUE)
     }
 
     pub(crate) fn add(&mut self, values: usize) -> Result<()> {

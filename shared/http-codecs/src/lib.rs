@@ -1,8 +1,8 @@
 //! The codecs for the routes of `registrar-http`. Neither of the two crates knows the other.
 
 use registrar_codecs::infer::{self, DEFAULT_NAME};
-use registrar_codecs::{Codec, CodecError, Frame, SchemaKey, SchemaType};
-use registrar_http::{CodecOptions, Codecs, Framing, WireMessage};
+use registrar_codecs::{AvroJson, Codec, CodecError, Frame, JsonOptions, SchemaKey, SchemaType};
+use registrar_http::{CodecOptions, Codecs, Framing, JsonChoices, MessageContent, WireMessage};
 use registrar_registry::{SchemaAddress, WholeSchema};
 use serde_json::Value;
 
@@ -25,19 +25,20 @@ impl Codecs for AllCodecs {
     fn encode(
         &self,
         schema: &WholeSchema,
-        value: &Value,
+        json: &str,
+        choices: JsonChoices,
         message_type: Option<&str>,
         framing: Framing,
     ) -> Result<WireMessage, String> {
-        let encoded = in_words(codec(schema)?.encode(value, message_type))?;
+        let encoded = in_words(codec(schema)?.encode_text(json.as_bytes(), message_type, options(choices)))?;
         let header = (framing == Framing::Header).then(|| encoded.header(SchemaKey::Guid(schema.guid)));
         let message =
             if framing == Framing::Prefix { encoded.with_prefix(SchemaKey::Id(schema.id)) } else { encoded.payload };
         Ok(WireMessage { message, header })
     }
 
-    fn decode(&self, schema: &WholeSchema, wire: &WireMessage) -> Result<(Value, Option<String>), String> {
-        decode(schema, frame(wire)?.1)
+    fn decode(&self, schema: &WholeSchema, wire: &WireMessage, choices: JsonChoices) -> Result<MessageContent, String> {
+        decode(schema, frame(wire)?.1, choices)
     }
 
     fn decode_bare(
@@ -45,8 +46,9 @@ impl Codecs for AllCodecs {
         schema: &WholeSchema,
         payload: &[u8],
         message_type: Option<&str>,
-    ) -> Result<(Value, Option<String>), String> {
-        decode(schema, Frame::bare(payload, message_type))
+        choices: JsonChoices,
+    ) -> Result<MessageContent, String> {
+        decode(schema, Frame::bare(payload, message_type), choices)
     }
 
     fn infer(
@@ -74,10 +76,33 @@ fn codec(schema: &WholeSchema) -> Result<Codec, String> {
     in_words(Codec::new(schema.content.schema_type, &schema.content.text, &schema.referenced))
 }
 
-fn decode(schema: &WholeSchema, frame: Frame<'_>) -> Result<(Value, Option<String>), String> {
-    in_words(codec(schema)?.decode(frame)).map(|decoded| (decoded.value, decoded.message_type))
+fn decode(schema: &WholeSchema, frame: Frame<'_>, choices: JsonChoices) -> Result<MessageContent, String> {
+    let (codec, mut json) = (codec(schema)?, Vec::new());
+    let printed = in_words(codec.decode_text(frame, None, options(choices), &mut json))?;
+    let json = String::from_utf8(json).map_err(|error| error.to_string())?;
+    Ok(MessageContent {
+        json,
+        message_type: printed.message_type.map(str::to_owned),
+        unknown_fields: printed.unknown_fields,
+    })
+}
+
+fn options(choices: JsonChoices) -> JsonOptions {
+    let mut options = JsonOptions::default();
+    (options.iso_times, options.zero_values) = (choices.iso_times, choices.zero_values);
+    options.avro_json = choices.avro_json.map(|form| match form {
+        registrar_http::AvroJson::Plain => AvroJson::Plain,
+        registrar_http::AvroJson::Standard => AvroJson::Standard,
+    });
+    options
 }
 
 fn in_words<T>(result: Result<T, CodecError>) -> Result<T, String> {
-    result.map_err(|error| error.to_string())
+    result.map_err(|error| {
+        if error.needs_avro_json() {
+            format!("{error}; set 'avroJson' to plain or standard")
+        } else {
+            error.to_string()
+        }
+    })
 }

@@ -38,22 +38,55 @@ pub struct WireMessage {
     pub header: Option<Vec<u8>>,
 }
 
+/// A JSON form of Avro.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "lowercase")]
+pub enum AvroJson {
+    /// Optional values as they are, and decimals as digits.
+    Plain,
+    /// The form of the specification.
+    Standard,
+}
+
+/// How a message looks as JSON.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct JsonChoices {
+    /// Without a choice, a union wrapper with two meanings is refused.
+    pub avro_json: Option<AvroJson>,
+    /// Whether Avro's times are printed as ISO 8601.
+    pub iso_times: bool,
+    /// Whether Protobuf's zero values are printed.
+    pub zero_values: bool,
+}
+
+/// A decoded message.
+#[derive(Clone, Debug)]
+pub struct MessageContent {
+    /// The value as JSON.
+    pub json: String,
+    /// The full name of a Protobuf message.
+    pub message_type: Option<String>,
+    /// How many Protobuf fields the schema does not have.
+    pub unknown_fields: usize,
+}
+
 /// The codecs. Each error is a message for the client. `message_type` names a Protobuf message.
 pub trait Codecs: fmt::Debug + Sync {
     /// Returns the schema that the prefix or header names. An id is looked for by `subject`.
     fn address(&self, wire: &WireMessage, subject: Option<String>) -> Result<SchemaAddress, String>;
 
-    /// Encodes a value.
+    /// Encodes the text of a value.
     fn encode(
         &self,
         schema: &WholeSchema,
-        value: &Value,
+        json: &str,
+        choices: JsonChoices,
         message_type: Option<&str>,
         framing: Framing,
     ) -> Result<WireMessage, String>;
 
-    /// Returns the value and the message type of a message with a prefix or header.
-    fn decode(&self, schema: &WholeSchema, wire: &WireMessage) -> Result<(Value, Option<String>), String>;
+    /// Decodes a message with a prefix or header.
+    fn decode(&self, schema: &WholeSchema, wire: &WireMessage, choices: JsonChoices) -> Result<MessageContent, String>;
 
     /// As [`Codecs::decode`], for a message that has neither.
     fn decode_bare(
@@ -61,7 +94,8 @@ pub trait Codecs: fmt::Debug + Sync {
         schema: &WholeSchema,
         payload: &[u8],
         message_type: Option<&str>,
-    ) -> Result<(Value, Option<String>), String>;
+        choices: JsonChoices,
+    ) -> Result<MessageContent, String>;
 
     /// Returns a schema that the samples fit, and a note on each guess.
     fn infer(

@@ -20,7 +20,7 @@ mod protocol;
 mod service;
 mod telemetry;
 
-pub use codecs::{CodecOptions, Codecs, Framing, WireMessage};
+pub use codecs::{AvroJson, CodecOptions, Codecs, Framing, JsonChoices, MessageContent, WireMessage};
 pub use endpoints::common::schema_request::content_of;
 pub use endpoints::server::routes::DOCUMENT;
 pub use endpoints::service;

@@ -2,7 +2,6 @@
 
 use crate::ast::Assert;
 use crate::fold::{Fold, other_cases};
-use crate::limits::MAX_STEPS;
 use crate::program::{Loop, MatchStep, Program};
 use crate::set::{Named, Set};
 
@@ -13,16 +12,16 @@ const UNSET: usize = usize::MAX;
 const COPIED_PER_STEP: usize = 16;
 
 /// Whether there is a match anywhere in `text`, and how many steps the search took.
-pub(crate) fn search(program: &Program, text: &str) -> (bool, usize) {
+pub(crate) fn search(program: &Program, text: &str, most_steps: usize) -> (bool, usize) {
     let text: Vec<char> = text.chars().collect();
-    let mut matcher = Matcher { program, text: &text, slots: vec![UNSET; program.slots], steps: 0 };
+    let mut matcher = Matcher { program, text: &text, slots: vec![UNSET; program.slots], steps: 0, most_steps };
     for start in 0..=text.len() {
         matcher.slots.fill(UNSET);
         matcher.steps += matcher.slots.len() / COPIED_PER_STEP;
         if matcher.run(0, start, None).is_some() {
             return (true, matcher.steps);
         }
-        if matcher.steps >= MAX_STEPS {
+        if matcher.steps >= most_steps {
             break;
         }
     }
@@ -42,6 +41,7 @@ struct Matcher<'a> {
     text: &'a [char],
     slots: Vec<usize>,
     steps: usize,
+    most_steps: usize,
 }
 
 impl Matcher<'_> {
@@ -53,7 +53,7 @@ impl Matcher<'_> {
         let (mut at, mut place) = (0, start);
         loop {
             self.steps += 1;
-            if self.steps >= MAX_STEPS {
+            if self.steps >= self.most_steps {
                 return None;
             }
             let next = match &steps[at] {

@@ -38,7 +38,12 @@ impl Pattern {
 
     /// Searches for a match anywhere in `text`.
     pub fn search(&self, text: &str) -> Search {
-        let (found, steps) = matcher::search(&self.program, text);
+        self.search_within(text, crate::limits::MAX_STEPS)
+    }
+
+    /// As [`search`](Self::search), with another limit of steps.
+    pub fn search_within(&self, text: &str, most_steps: usize) -> Search {
+        let (found, steps) = matcher::search(&self.program, text, most_steps);
         Search { found, steps }
     }
 }

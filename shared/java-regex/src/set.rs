@@ -1,13 +1,13 @@
 //! Sets of characters.
 
 use std::collections::HashMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use crate::fold::{Fold, other_cases};
 use crate::unicode;
 
 /// Ascending ranges of characters.
-pub(crate) type Ranges = Rc<[(char, char)]>;
+pub(crate) type Ranges = Arc<[(char, char)]>;
 
 /// The ranges of properties of Unicode, by their names.
 pub(crate) type Properties = HashMap<Box<str>, Ranges>;
@@ -57,7 +57,7 @@ impl Set {
         match self {
             Self::Unicode(name) => {
                 let ranges = known.entry(name).or_insert_with_key(|name| unicode::ranges(name).into());
-                (Self::Ranges(Rc::clone(ranges)), 1)
+                (Self::Ranges(Arc::clone(ranges)), 1)
             }
             Self::Not(set) => {
                 let (set, size) = set.resolved(known);

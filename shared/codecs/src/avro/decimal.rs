@@ -1,10 +1,9 @@
-//! Decimals as texts such as `-12.50`. A JSON number would lose digits.
+//! Decimals as texts such as `-12.50`. Most readers of JSON would round a number.
 
 use crate::error::{CodecError, Result};
-use apache_avro::Decimal;
-use apache_avro::schema::{DecimalSchema, InnerDecimalSchema};
+use crate::text::Digits;
 use num_bigint::{BigInt, Sign};
-use serde_json::{Number, Value};
+use serde_json::Value;
 use std::num::NonZeroUsize;
 
 /// The time to print a number grows with the square of its length. A decimal of more precision counts as bytes.
@@ -18,48 +17,60 @@ pub(super) fn precision_and_scale(json: &Value) -> Option<(NonZeroUsize, usize)>
     is_valid.then_some((NonZeroUsize::new(precision)?, scale))
 }
 
-/// Writes a number without an exponent. One that was read as a double may have lost digits if it has many.
-pub(super) fn text_of(number: &Number) -> Result<String> {
-    let Some(double) = number.as_f64().filter(|_| number.is_f64()) else { return Ok(number.to_string()) };
-    let text = double.to_string();
-    if text.replace(['-', '.'], "").trim_start_matches('0').len() > f64::DIGITS as usize {
-        return Err(CodecError::new("a decimal of more than 15 digits must be a string"));
-    }
-    Ok(text)
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Decimal {
+    pub(super) precision: usize,
+    pub(super) scale: usize,
 }
 
-pub(super) fn parse(text: &str, schema: &DecimalSchema) -> Result<Decimal> {
-    let (precision, scale) = (usize::from(schema.precision), schema.scale);
-    let refuse = || CodecError::new(format_args!("no decimal of precision {precision} and scale {scale}: {text:?}"));
-    let (sign, unsigned) = text.strip_prefix('-').map_or(("", text), |rest| ("-", rest));
-    let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
-    let fraction = fraction.trim_end_matches('0');
-    let digits = format!("{whole}{fraction:0<scale$}");
-    let digits = digits.trim_start_matches('0');
-    if whole.is_empty()
-        || fraction.len() > scale
-        || digits.len() > precision
-        || !digits.bytes().all(|byte| byte.is_ascii_digit())
-    {
-        return Err(refuse());
+impl Decimal {
+    pub(super) fn of(json: &Value) -> Option<Self> {
+        precision_and_scale(json).map(|(precision, scale)| Self { precision: precision.get(), scale })
     }
-    let bytes = format!("{sign}0{digits}").parse::<BigInt>().map_err(|_| refuse())?.to_signed_bytes_be();
-    if matches!(&schema.inner, InnerDecimalSchema::Fixed(fixed) if bytes.len() > fixed.size) {
-        return Err(refuse());
-    }
-    Decimal::new(bytes).map_err(CodecError::new)
-}
 
-pub(super) fn print(decimal: Decimal, scale: usize) -> Result<String> {
-    let number = BigInt::from(decimal);
-    // A digit has less than four bits.
-    if number.bits() > 4 * MAX_DIGITS as u64 {
-        return Err(CodecError::new(format_args!("a decimal has more than {MAX_DIGITS} digits")));
+    /// Returns the fewest bytes of the number, or `size` bytes.
+    pub(super) fn parse(self, text: &str, size: Option<usize>) -> Result<Vec<u8>> {
+        let digits = Digits::parse(text).ok_or_else(|| self.refuses(text))?;
+        let scaled = digits.scaled(self.scale, self.precision).ok_or_else(|| self.refuses(text))?;
+        let magnitude = scaled.parse::<u64>().map(BigInt::from).or_else(|_| scaled.parse()).map_err(CodecError::new)?;
+        let mut bytes = if digits.is_negative { -magnitude } else { magnitude }.to_signed_bytes_be();
+        if let Some(size) = size {
+            let padding = size.checked_sub(bytes.len()).ok_or_else(|| self.refuses(text))?;
+            bytes.splice(..0, std::iter::repeat_n(if digits.is_negative { 0xff } else { 0 }, padding));
+        }
+        Ok(bytes)
     }
-    let sign = if number.sign() == Sign::Minus { "-" } else { "" };
-    let mut text = format!("{sign}{:0width$}", number.magnitude(), width = scale + 1);
-    if scale > 0 {
-        text.insert(text.len() - scale, '.');
+
+    /// Checks that the bytes have no more digits than the precision allows.
+    pub(super) fn check(self, bytes: &[u8]) -> Result<()> {
+        self.parse(&self.print(bytes)?, None).map(drop)
     }
-    Ok(text)
+
+    fn refuses(self, text: &str) -> CodecError {
+        let Self { precision, scale } = self;
+        CodecError::new(format_args!("no decimal of precision {precision} and scale {scale}: {text:?}"))
+    }
+
+    pub(super) fn print(self, bytes: &[u8]) -> Result<String> {
+        let (is_negative, mut text) = if bytes.len() <= 8 {
+            let sign = if bytes.first().is_some_and(|first| *first >= 0x80) { -1 } else { 0 };
+            let number = bytes.iter().fold(sign, |number: i64, byte| (number << 8) | i64::from(*byte));
+            (number < 0, number.unsigned_abs().to_string())
+        } else {
+            let number = BigInt::from_signed_bytes_be(bytes);
+            // A digit has less than four bits.
+            if number.bits() > 4 * MAX_DIGITS as u64 {
+                return Err(CodecError::new(format_args!("a decimal has more than {MAX_DIGITS} digits")));
+            }
+            (number.sign() == Sign::Minus, number.magnitude().to_string())
+        };
+        text.insert_str(0, &"0".repeat((self.scale + 1).saturating_sub(text.len())));
+        if self.scale > 0 {
+            text.insert(text.len() - self.scale, '.');
+        }
+        if is_negative {
+            text.insert(0, '-');
+        }
+        Ok(text)
+    }
 }

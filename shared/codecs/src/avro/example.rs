@@ -1,4 +1,4 @@
-//! An example of an Avro schema. It is made from the schema as JSON, because the library gets no logical types.
+//! An example of an Avro schema. It is made from the schema as JSON, which has all logical types.
 
 use super::decimal::precision_and_scale;
 use crate::error::{CodecError, Result};
@@ -65,9 +65,10 @@ impl<'a> Definitions<'a> {
         Self { root, named }
     }
 
-    pub(super) fn example(&self, budget: &mut Budget) -> Result<Value> {
+    /// A decimal is a number if `has_numbers`. Unlike a text, that cannot be taken for bytes in a union wrapper.
+    pub(super) fn example(&self, budget: &mut Budget, has_numbers: bool) -> Result<Value> {
         let field = Field { name: "", default: &Value::Null, depth: 0 };
-        Walk { named: &self.named, budget, open: Vec::new() }.value(self.root, field)
+        Walk { named: &self.named, budget, has_numbers, open: Vec::new() }.value(self.root, field)
     }
 }
 
@@ -89,6 +90,7 @@ impl<'a> Field<'a> {
 struct Walk<'a> {
     named: &'a HashMap<&'a str, Type<'a>>,
     budget: &'a mut Budget,
+    has_numbers: bool,
     /// The records around the current value.
     open: Vec<&'a Value>,
 }
@@ -198,6 +200,7 @@ impl<'a> Walk<'a> {
             return Err(CodecError::new("an enum has no symbol"));
         }
         let value = match decimal(of) {
+            Some(text) if self.has_numbers => text.parse().map_err(CodecError::new)?,
             Some(text) => text.into(),
             None if fits(of, size, field.default) => field.default.clone(),
             None => logical(of, size).unwrap_or_else(|| plain(of, size, field.name)),

@@ -1,31 +1,33 @@
-//! Avro's binary encoding, by `apache-avro`.
+//! Avro's binary encoding.
 
 mod decimal;
+mod decode;
+mod encode;
 mod example;
-mod from_json;
-mod schema;
-mod to_json;
+mod plan;
+mod resolve;
+mod time;
+mod wire;
 
 use crate::error::{CodecError, Result};
 use crate::example::fullest;
-use crate::limits::{MAX_DEPTH, MAX_SCHEMA_BYTES, check_length, schema_json};
-use apache_avro::Schema;
-use apache_avro::reader::datum::GenericDatumReader;
-use apache_avro::types::Value as Datum;
-use apache_avro::util::{max_allocation_bytes, max_decode_recursion_depth};
-use apache_avro::writer::datum::GenericDatumWriter;
+use crate::frame::{Extent, Frame, MessageType};
+use crate::limits::{MAX_SCHEMA_BYTES, Tally, check_length, schema_json};
+use crate::options::JsonOptions;
+use crate::text::Json;
+use decode::Decoder;
+use encode::Encoder;
+use plan::{Plan, Shape};
+use resolve::Resolver;
 use serde_json::Value;
+use std::borrow::Cow;
 
-/// Most memory of a decoded message. Its length is no bound, since an array of nulls takes no bytes.
-const MAX_DECODED_BYTES: usize = 16 << 20;
 /// Most bytes of a schema in which each name has its namespace. A long namespace is repeated at each use of a type.
 const MAX_RESOLVED_BYTES: usize = 4 * MAX_SCHEMA_BYTES;
-/// One level of a value may be a union, a name and a record.
-const TYPES_PER_LEVEL: usize = 3;
 
 pub(crate) struct AvroCodec {
-    schema: Box<Schema>,
-    /// The text of `schema`, which still has the logical types that an example needs.
+    plan: Plan,
+    /// The text of the schema, from which an example is made.
     resolved: String,
 }
 
@@ -37,44 +39,87 @@ impl AvroCodec {
                 "with full names it has more than {MAX_RESOLVED_BYTES} bytes"
             )));
         }
-        max_allocation_bytes(MAX_DECODED_BYTES);
-        max_decode_recursion_depth(TYPES_PER_LEVEL * (MAX_DEPTH + 2));
-        Ok(Self { schema: schema::parse(resolved)?.into(), resolved: resolved.to_owned() })
+        Ok(Self { plan: Plan::new(&schema_json(resolved)?)?, resolved: resolved.to_owned() })
     }
 
     /// Returns the fullest example that `accept` takes.
     pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
         let json = schema_json(&self.resolved)?;
         let definitions = example::Definitions::of(&json);
-        fullest(|budget| accept(definitions.example(budget)?))
+        fullest(|budget| match accept(definitions.example(budget, false)?) {
+            Err(error) if error.needs_avro_json() => {
+                budget.restart();
+                accept(definitions.example(budget, true)?)
+            }
+            found => found,
+        })
     }
 
-    pub(crate) fn encode(&self, value: &Value) -> Result<Vec<u8>> {
-        let datum = from_json::convert(&self.schema, value)?;
-        // If the whole schema is `bytes`, clients write no length.
-        if let Datum::Bytes(bytes) = datum {
-            return Ok(bytes);
-        }
-        // The conversion has checked the value.
-        let writer = GenericDatumWriter::builder(&self.schema).validate(false).build();
-        writer.and_then(|writer| writer.write_value_to_vec(datum)).map_err(CodecError::new)
+    /// If the whole schema is `bytes`, Confluent's clients write no length.
+    fn is_bytes(&self) -> bool {
+        matches!(self.plan.types[self.plan.root].shape, Shape::Bytes(None, None))
     }
 
-    pub(crate) fn decode(&self, payload: &[u8]) -> Result<Value> {
-        check_length(payload)?;
-        if matches!(*self.schema, Schema::Bytes) {
-            return to_json::convert(&self.schema, Datum::Bytes(payload.to_vec()));
-        }
-        let reader = GenericDatumReader::builder(&self.schema).build().map_err(CodecError::of_schema)?;
-        let mut rest = payload;
-        let read = reader.read_value(&mut rest);
-        let (end, length) = (payload.len() - rest.len(), payload.len());
-        let datum = read.map_err(|error| CodecError::new(format_args!("after {end} bytes of Avro: {error}")))?;
-        if end < length {
-            return Err(CodecError::new(format_args!(
-                "the value ends after {end} of {length} bytes; is it of another schema?"
-            )));
-        }
-        to_json::convert(&self.schema, datum)
+    fn lacks_length(&self, frame: Frame<'_>) -> bool {
+        self.is_bytes() && !matches!(frame.message_type, MessageType::Datum | MessageType::SortedPosition)
     }
+
+    pub(crate) fn encode(&self, value: &Json<'_>, options: JsonOptions) -> Result<Vec<u8>> {
+        if self.is_bytes() {
+            return value.as_str().and_then(encode::latin1).ok_or_else(|| value.is_not("bytes"));
+        }
+        let mut encoder = Encoder::new(&self.plan, options.avro_json);
+        encoder.value(self.plan.root, value, 0)?;
+        Ok(encoder.out)
+    }
+
+    /// Returns the payload as Confluent's clients write it.
+    pub(crate) fn payload<'a>(&self, mut frame: Frame<'a>) -> Result<&'a [u8]> {
+        if self.is_bytes() && !self.lacks_length(frame) { wire::sized(&mut frame.body, None) } else { Ok(frame.body) }
+    }
+
+    pub(crate) fn extent(&self, frame: Frame<'_>) -> Result<Extent> {
+        if self.lacks_length(frame) {
+            return Ok(Extent::Open);
+        }
+        let mut rest = frame.body;
+        wire::skip(&self.plan, self.plan.root, &mut rest, &mut Tally::default(), 0)?;
+        Ok(Extent::Ends { rest: rest.len() })
+    }
+
+    pub(crate) fn decode(
+        &self,
+        frame: Frame<'_>,
+        reader: Option<&Self>,
+        options: JsonOptions,
+        out: &mut Vec<u8>,
+    ) -> Result<()> {
+        check_length(frame.body)?;
+        let mut datum = Cow::Borrowed(frame.body);
+        if self.lacks_length(frame) {
+            datum = Cow::Owned(Vec::new());
+            wire::put_sized(datum.to_mut(), frame.body);
+        }
+        if let Some(reader) = reader {
+            let (mut resolver, mut resolved) = (Resolver::new(&self.plan, &reader.plan, &datum), Vec::new());
+            let read = resolver.value(self.plan.root, reader.plan.root, &mut resolved, 0);
+            finished(read, &datum, resolver.rest)?;
+            datum = Cow::Owned(resolved);
+        }
+        let plan = &reader.unwrap_or(self).plan;
+        let mut decoder = Decoder { plan, options, rest: &datum, out, tally: Tally::default() };
+        finished(decoder.value(plan.root, 0), &datum, decoder.rest)
+    }
+}
+
+/// Adds the place to the error of a pass over `datum`, and refuses bytes that it left.
+fn finished(pass: Result<()>, datum: &[u8], rest: &[u8]) -> Result<()> {
+    let (end, length) = (datum.len() - rest.len(), datum.len());
+    pass.map_err(|error| error.prefixed(&format!("after {end} bytes of Avro")))?;
+    if end < length {
+        return Err(CodecError::new(format_args!(
+            "the value ends after {end} of {length} bytes; is it of another schema?"
+        )));
+    }
+    Ok(())
 }

@@ -2,20 +2,26 @@
 //!
 //! `jsonschema` has no way to end a check early. So the view unwinds when the steps are used up. That runs no panic hook.
 
-use crate::limits::{BYTES_PER_VALUE, STACK_BYTES, children, own_bytes};
+use crate::limits::BYTES_PER_VALUE;
+use crate::text::{Digits, Json as Tree, Member, Number};
 use jsonschema::JsonType;
-use jsonschema::json::{Array, Json, Node, NodeIdentity, Object, SerdeJson, cmp, unique};
-use serde_json::{Map, Number, Value};
+use jsonschema::json::{Array, Json, JsonNumber, Node, NodeIdentity, Object, cmp, unique};
+use serde_json::Value;
 use std::borrow::Cow;
 use std::cell::Cell;
+use std::iter::Map;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::slice::Iter;
 
 /// Most stack of a check. At each `$ref` the library looks through all that are open, so this bounds the time of a step, too.
-const CHECK_STACK_BYTES: usize = 2 << 20;
+pub(super) const CHECK_STACK_BYTES: usize = 2 << 20;
+/// Members are searched one by one, and a look at one counts as so many bytes of text.
+const BYTES_PER_MEMBER: usize = 2;
 
 thread_local! {
     /// Not in the view, because the library also makes views from nothing but a name.
     static STEPS_LEFT: Cell<usize> = const { Cell::new(0) };
+    static LEAST_STACK: Cell<usize> = const { Cell::new(0) };
     static ERROR_BYTES: Cell<usize> = const { Cell::new(0) };
     static NAME_WEIGHT: Cell<usize> = const { Cell::new(1) };
 }
@@ -24,9 +30,10 @@ thread_local! {
 struct Exhausted;
 
 /// Returns the result of `check`; `None` if it needs more steps or stack. Each error that it makes counts as a text of
-/// `error_bytes`, and each byte of the name of a member counts `name_weight` times. Call this on the deep stack.
+/// `error_bytes`, and each byte of the name of a member counts `name_weight` times. Call this with enough stack.
 pub(super) fn within<T>(steps: usize, error_bytes: usize, name_weight: usize, check: impl FnOnce() -> T) -> Option<T> {
     STEPS_LEFT.set(steps);
+    LEAST_STACK.set(stacker::remaining_stack().unwrap_or(0).saturating_sub(CHECK_STACK_BYTES));
     ERROR_BYTES.set(error_bytes);
     NAME_WEIGHT.set(name_weight);
     match catch_unwind(AssertUnwindSafe(check)) {
@@ -37,16 +44,81 @@ pub(super) fn within<T>(steps: usize, error_bytes: usize, name_weight: usize, ch
 
 /// Takes a step over so many bytes of text.
 pub(super) fn step(bytes: usize) {
-    let has_stack = stacker::remaining_stack().is_none_or(|left| left > STACK_BYTES - CHECK_STACK_BYTES);
+    let has_stack = stacker::remaining_stack().is_none_or(|left| left > LEAST_STACK.get());
     match STEPS_LEFT.get().checked_sub(1 + bytes / BYTES_PER_VALUE) {
         Some(left) if has_stack => STEPS_LEFT.set(left),
-        _ => resume_unwind(Box::new(Exhausted)),
+        _ => give_up(),
     }
 }
 
-fn step_through(value: &Value) {
-    step(size_of::<Value>() + own_bytes(value));
-    children(value).for_each(step_through);
+/// Ends the check as if its steps were used up.
+pub(super) fn give_up() -> ! {
+    resume_unwind(Box::new(Exhausted))
+}
+
+fn step_through(value: &Tree<'_>) {
+    step(size_of::<Value>() + value.own_bytes());
+    value.children().for_each(step_through);
+}
+
+/// Returns the value with the nearest doubles, which is how the library has the numbers of the schema.
+fn rounded(value: &Tree<'_>) -> Value {
+    step_through(value);
+    value.to_value(|number| Some(nearest(number))).unwrap_or_default()
+}
+
+fn nearest(number: &Number<'_>) -> serde_json::Number {
+    let double = || serde_json::Number::from_f64(number.as_f64()?);
+    (number.as_i64().map(Into::into).or_else(|| number.as_u64().map(Into::into)).or_else(double))
+        .unwrap_or_else(|| 0.into())
+}
+
+fn equals(value: &Tree<'_>, expected: &Value) -> bool {
+    step(value.own_bytes());
+    match (value, expected) {
+        (Tree::Null, Value::Null) => true,
+        (Tree::Bool(flag), Value::Bool(other)) => flag == other,
+        (Tree::String(text), Value::String(other)) => text == other,
+        (Tree::Number(number), Value::Number(_)) => cmp::equal(&nearest(number).into(), expected),
+        (Tree::Array(items), Value::Array(others)) => {
+            items.len() == others.len() && items.iter().zip(others).all(|(item, other)| equals(item, other))
+        }
+        (Tree::Object(members), Value::Object(others)) => {
+            let is_there = |(name, member): &Member<'_>| others.get(&**name).is_some_and(|other| equals(member, other));
+            members.len() == others.len() && members.iter().all(is_there)
+        }
+        _ => false,
+    }
+}
+
+impl JsonNumber for &Number<'_> {
+    fn as_u64(&self) -> Option<u64> {
+        self.text.parse().ok()
+    }
+
+    fn as_i64(&self) -> Option<i64> {
+        self.text.parse().ok()
+    }
+
+    /// A number beyond the doubles, or just below the longs, stays outside the bounds that a schema can name.
+    fn as_f64(&self) -> Option<f64> {
+        let double = self.text.parse::<f64>().ok()?.clamp(f64::MIN, f64::MAX);
+        let is_below_longs =
+            self.text.len() == 20 && self.text.parse::<i128>().is_ok_and(|whole| whole < i64::MIN.into());
+        Some(if is_below_longs { double.min((-(2_f64.powi(63))).next_down()) } else { double })
+    }
+
+    fn as_str(&self) -> Cow<'_, str> {
+        Cow::Borrowed(&self.text)
+    }
+
+    fn to_number(&self) -> Cow<'_, serde_json::Number> {
+        Cow::Owned(nearest(self))
+    }
+
+    fn is_integer(&self) -> bool {
+        !self.text.contains(['.', 'e', 'E']) || Digits::parse(&self.text).is_some_and(|digits| digits.is_whole())
+    }
 }
 
 pub(super) struct MeteredJson;
@@ -55,7 +127,7 @@ pub(super) struct MeteredJson;
 pub(super) struct Metered<T>(pub(super) T);
 
 impl Json for MeteredJson {
-    type Node<'a> = Metered<&'a Value>;
+    type Node<'a> = Metered<&'a Tree<'a>>;
     type PreparedKey = String;
     type StringBuffer = ();
     const ACYCLIC: bool = true;
@@ -65,23 +137,23 @@ impl Json for MeteredJson {
     }
 
     fn with_string_node<T>((): &mut (), string: &str, check: impl FnOnce(Self::Node<'_>) -> T) -> T {
-        check(Metered(&string.into()))
+        check(Metered(&Tree::String(string.into())))
     }
 }
 
-impl<'a> Node<'a, MeteredJson> for Metered<&'a Value> {
-    type Object = Metered<&'a Map<String, Value>>;
-    type Array = Metered<&'a [Value]>;
-    type Number = &'a Number;
+impl<'a> Node<'a, MeteredJson> for Metered<&'a Tree<'a>> {
+    type Object = Metered<&'a [Member<'a>]>;
+    type Array = Metered<&'a [Tree<'a>]>;
+    type Number = &'a Number<'a>;
 
     fn as_object(&self) -> Option<Self::Object> {
         step(0);
-        self.0.as_object().map(Metered)
+        if let Tree::Object(members) = self.0 { Some(Metered(members)) } else { None }
     }
 
     fn as_array(&self) -> Option<Self::Array> {
         step(0);
-        self.0.as_array().map(|items| Metered(&items[..]))
+        if let Tree::Array(items) = self.0 { Some(Metered(items)) } else { None }
     }
 
     fn as_string(&self) -> Option<Cow<'a, str>> {
@@ -90,14 +162,15 @@ impl<'a> Node<'a, MeteredJson> for Metered<&'a Value> {
         text.map(Cow::Borrowed)
     }
 
-    fn as_number(&self) -> Option<&'a Number> {
-        step(0);
-        self.0.as_number()
+    fn as_number(&self) -> Option<Self::Number> {
+        let number = if let Tree::Number(number) = self.0 { Some(number) } else { None };
+        step(number.map_or(0, |number| number.text.len()));
+        number
     }
 
     fn as_boolean(&self) -> Option<bool> {
         step(0);
-        self.0.as_bool()
+        if let Tree::Bool(flag) = self.0 { Some(*flag) } else { None }
     }
 
     fn is_null(&self) -> bool {
@@ -106,61 +179,70 @@ impl<'a> Node<'a, MeteredJson> for Metered<&'a Value> {
 
     fn json_type(&self) -> JsonType {
         step(0);
-        Node::<SerdeJson>::json_type(&self.0)
+        match self.0 {
+            Tree::Null => JsonType::Null,
+            Tree::Bool(_) => JsonType::Boolean,
+            Tree::Number(_) => JsonType::Number,
+            Tree::String(_) => JsonType::String,
+            Tree::Array(_) => JsonType::Array,
+            Tree::Object(_) => JsonType::Object,
+        }
     }
 
     fn equals_value(&self, expected: &Value) -> bool {
-        step_through(expected);
-        cmp::equal(self.0, expected)
+        equals(self.0, expected)
     }
 
     /// The library calls this for each error.
     fn to_value(&self) -> Cow<'a, Value> {
         step(ERROR_BYTES.get());
-        step_through(self.0);
-        Cow::Borrowed(self.0)
+        Cow::Owned(rounded(self.0))
     }
 
     fn identity(&self) -> Option<NodeIdentity> {
         step(0);
-        Node::<SerdeJson>::identity(&self.0)
+        Some(NodeIdentity::new(std::ptr::from_ref(self.0).addr()))
     }
 }
 
-impl<'a> Object<'a, MeteredJson> for Metered<&'a Map<String, Value>> {
-    type Node = Metered<&'a Value>;
+impl<'a> Object<'a, MeteredJson> for Metered<&'a [Member<'a>]> {
+    type Node = Metered<&'a Tree<'a>>;
     type MemberName = &'a str;
-    type MembersIter = Box<dyn Iterator<Item = (&'a str, Self::Node)> + 'a>;
+    type MembersIter = Map<Iter<'a, Member<'a>>, fn(&'a Member<'a>) -> (&'a str, Self::Node)>;
 
     fn len(&self) -> usize {
         self.0.len()
     }
 
     fn get(&self, key: &String) -> Option<Self::Node> {
-        step(key.len());
-        self.0.get(key).map(Metered)
+        step(key.len() + self.0.len() * (BYTES_PER_MEMBER + key.len() / BYTES_PER_VALUE));
+        self.0.iter().find(|(name, _)| name == key).map(|(_, value)| Metered(value))
     }
 
     fn members(&self) -> Self::MembersIter {
-        let members = self.0.iter().inspect(|(name, _)| step(name.len().saturating_mul(NAME_WEIGHT.get())));
-        Box::new(members.map(|(name, value)| (&**name, Metered(value))))
+        self.0.iter().map(|(name, value)| {
+            step(name.len().saturating_mul(NAME_WEIGHT.get()));
+            (name, Metered(value))
+        })
     }
 }
 
-impl<'a> Array<'a, MeteredJson> for Metered<&'a [Value]> {
-    type Node = Metered<&'a Value>;
-    type ElementsIter = Box<dyn Iterator<Item = Self::Node> + 'a>;
+impl<'a> Array<'a, MeteredJson> for Metered<&'a [Tree<'a>]> {
+    type Node = Metered<&'a Tree<'a>>;
+    type ElementsIter = Map<Iter<'a, Tree<'a>>, fn(&'a Tree<'a>) -> Self::Node>;
 
     fn len(&self) -> usize {
         self.0.len()
     }
 
     fn is_unique(&self) -> bool {
-        self.0.iter().for_each(step_through);
-        unique::is_unique(self.0)
+        unique::is_unique(&self.0.iter().map(rounded).collect::<Vec<_>>())
     }
 
     fn elements(&self) -> Self::ElementsIter {
-        Box::new(self.0.iter().inspect(|_| step(0)).map(Metered))
+        self.0.iter().map(|item| {
+            step(0);
+            Metered(item)
+        })
     }
 }

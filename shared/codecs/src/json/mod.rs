@@ -7,10 +7,12 @@ mod pattern;
 mod spelling;
 
 use crate::error::{CodecError, Result};
-use crate::limits::{Tally, check_length, children, on_deep_stack, schema_json};
+use crate::limits::{VALUE_STACK_BYTES, check_length, on_deep_stack, schema_json, with_stack};
+use crate::text::print::{self, Audience};
+use crate::text::{self, Json};
 use jsonschema::{Draft, PatternOptions, Registry, RegistryBuilder, Retrieve, Uri, ValidationError, Validator};
 use metered::{Metered, MeteredJson};
-use pattern::Patterns;
+use pattern::{Backtracking, Patterns};
 use registrar_formats::{NamedText, json_extent};
 use serde_json::Value;
 use std::sync::{Mutex, PoisonError};
@@ -22,6 +24,10 @@ const EXPLANATION_STEPS: usize = 1_000_000;
 const BARE_ERROR_BYTES: usize = 1024;
 /// Most values of a schema with its references. The library recurses along a chain of `$ref`.
 const MAX_SCHEMA_VALUES: usize = 30_000;
+/// The stack that a value of the schema may take before the check looks at the message again.
+const STACK_PER_VALUE: usize = 4 << 10;
+/// Where a schema lies that only refers to the one at [`BASE`].
+const ENTRY: &str = "registry-entry:///";
 /// What relative names are resolved against, if the schema has no `$id`.
 const BASE: &str = "registry:///";
 
@@ -32,6 +38,9 @@ pub(crate) struct JsonCodec {
     schema_bytes: usize,
     /// How often a byte of a name counts in a check, since `patternProperties` may be searched in it.
     name_weight: usize,
+    /// The patterns for names that need backtracking.
+    name_patterns: Vec<Backtracking>,
+    stack_bytes: usize,
     /// The sources of an example: the validator does not show its schema.
     text: String,
     references: Vec<NamedText>,
@@ -46,44 +55,78 @@ impl JsonCodec {
         }
         let schema = document(text)?;
         expansion::check(&registry(&schema, references)?, BASE)?;
-        let patterns = patterns(&schema, references).map_err(CodecError::of_schema)?;
-        let (name_weight, patterns) = (1 + patterns.name_states / 2, Mutex::new(patterns));
+        let mut patterns = patterns(&schema, references).map_err(CodecError::of_schema)?;
+        let (name_weight, name_patterns) =
+            (1 + patterns.name_states / 2, std::mem::take(&mut patterns.backtracking_names));
+        let patterns = Mutex::new(patterns);
+        let entry = NamedText { name: BASE.to_owned(), text: text.to_owned() };
         let options = jsonschema::options_for::<MeteredJson>()
             .with_draft(Draft::Draft7.detect(&schema))
             .with_base_uri(BASE)
-            .with_retriever(References(references.to_vec()))
+            .with_retriever(References([references, &[entry]].concat()))
             .should_validate_formats(false)
             .with_keyword("pattern", move |_, pattern, _| {
                 let keyword = patterns.lock().unwrap_or_else(PoisonError::into_inner).keyword(pattern);
                 Ok(Box::new(keyword.map_err(|error| ValidationError::custom(error.to_string()))?))
-            })
-            // The other engine backtracks, so a message could take any time.
-            .with_pattern_options(PatternOptions::regex().dfa_size_limit(pattern::DFA_BYTES));
-        let validator = Some(options.build(&schema).map_err(CodecError::of_schema)?.into());
-        let schema_bytes = values * size_of::<Value>() + texts.map(str::len).sum::<usize>();
-        Ok(Self { validator, schema_bytes, name_weight, text: text.to_owned(), references: references.to_vec() })
+            });
+        // The second engine backtracks without counting steps, so `check` tries its searches first.
+        let options = if name_patterns.is_empty() {
+            options.with_pattern_options(PatternOptions::regex().dfa_size_limit(pattern::DFA_BYTES))
+        } else {
+            options.with_pattern_options(PatternOptions::fancy_regex().dfa_size_limit(pattern::DFA_BYTES))
+        };
+        // The library holds only the first document to the meta-schema. Behind a reference, a schema is refused only for a
+        // keyword that has no meaning, as other validators do.
+        let validator = (options.build(&schema))
+            .or_else(|_| options.with_base_uri(ENTRY).build(&serde_json::json!({ "$ref": BASE })))
+            .map_err(CodecError::of_schema)?;
+        Ok(Self {
+            validator: Some(validator.into()),
+            schema_bytes: values * size_of::<Value>() + texts.map(str::len).sum::<usize>(),
+            name_weight,
+            name_patterns,
+            stack_bytes: VALUE_STACK_BYTES + metered::CHECK_STACK_BYTES + values * STACK_PER_VALUE,
+            text: text.to_owned(),
+            references: references.to_vec(),
+        })
     }
 
-    pub(crate) fn encode(&self, value: &Value) -> Result<Vec<u8>> {
-        self.check(value)?;
-        serde_json::to_vec(value).map_err(CodecError::new)
+    pub(crate) fn encode(&self, value: &Json<'_>) -> Result<Vec<u8>> {
+        with_stack(self.stack_bytes, || self.check(value))?;
+        let mut payload = Vec::with_capacity(128);
+        print::value(&mut payload, value, Audience::Wire);
+        Ok(payload)
     }
 
-    pub(crate) fn decode(&self, payload: &[u8]) -> Result<Value> {
+    pub(crate) fn decode(&self, payload: &[u8], reader: Option<&Self>, out: &mut Vec<u8>) -> Result<()> {
         check_length(payload)?;
-        // Before the tree is built, which takes many times the memory of the text.
-        Tally::default().add(json_extent(payload).values)?;
-        let value =
-            serde_json::from_slice(payload).map_err(|error| CodecError::new(format_args!("not JSON: {error}")))?;
-        Tally::default().count_all(&value, 0)?;
-        self.check(&value)?;
-        Ok(value)
+        let value = text::parse(payload)?;
+        with_stack(self.stack_bytes, || self.check(&value))?;
+        if let Some(reader) = reader {
+            with_stack(reader.stack_bytes, || reader.check(&value))
+                .map_err(|error| error.prefixed("in the reader's schema"))?;
+        }
+        print::value(out, &value, Audience::People);
+        Ok(())
     }
 
-    fn check(&self, value: &Value) -> Result<()> {
+    /// Searches each name of a value for the patterns that need backtracking, which ends the check if that takes too long.
+    fn try_names(&self, value: &Json<'_>) {
+        for (name, _) in value.members() {
+            self.name_patterns.iter().for_each(|pattern| _ = pattern.is_in(name));
+        }
+        value.children().for_each(|child| self.try_names(child));
+    }
+
+    fn check(&self, value: &Json<'_>) -> Result<()> {
         let too_long =
             || CodecError::new(format_args!("the check nests too deeply, or takes more than {CHECK_STEPS} steps"));
-        let fits = || self.validator.as_ref().is_some_and(|validator| validator.is_valid(Metered(value)));
+        let fits = || {
+            if !self.name_patterns.is_empty() {
+                self.try_names(value);
+            }
+            self.validator.as_ref().is_some_and(|validator| validator.is_valid(Metered(value)))
+        };
         if metered::within(CHECK_STEPS, 0, self.name_weight, fits).ok_or_else(too_long)? {
             return Ok(());
         }
@@ -106,7 +149,7 @@ impl Drop for JsonCodec {
 /// Reads a schema. A `$schema` that names no draft is left out, since the library would fetch it.
 fn document(text: &str) -> Result<Value> {
     let mut schema = schema_json(text)?;
-    spelling::standardize(&mut schema);
+    spelling::standardize(&mut schema, false);
     if Draft::Draft7.detect(&schema) == Draft::Unknown
         && let Some(members) = schema.as_object_mut()
     {
@@ -133,10 +176,10 @@ fn patterns(schema: &Value, references: &[NamedText]) -> Result<Patterns> {
 }
 
 /// Returns the length of the longest path into a value.
-fn longest_path(value: &Value) -> usize {
+fn longest_path(value: &Json<'_>) -> usize {
     match value {
-        Value::Object(members) => members.iter().map(|(name, member)| name.len() + longest_path(member)).max(),
-        _ => children(value).map(longest_path).max(),
+        Json::Object(members) => members.iter().map(|(name, member)| name.len() + longest_path(member)).max(),
+        _ => value.children().map(longest_path).max(),
     }
     .map_or(0, |length| length + 1)
 }

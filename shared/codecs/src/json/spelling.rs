@@ -1,5 +1,7 @@
 //! Spellings that the registry has stored and the library refuses, rewritten to mean the same (json-validity.md, Stored texts).
 
+use super::BASE;
+use super::pattern::with_plain_escapes;
 use serde_json::{Map, Value, json};
 
 /// Keywords whose values are data.
@@ -8,30 +10,60 @@ const DATA: [&str; 4] = ["const", "default", "enum", "examples"];
 const NAMED: [&str; 6] =
     ["$defs", "definitions", "dependencies", "dependentSchemas", "patternProperties", "properties"];
 
-/// Rewrites a schema, or a list of schemas, with all below it.
-pub(super) fn standardize(value: &mut Value) {
+/// Rewrites a schema, or a list of schemas, with all below it. `is_in_urn` says that the id around it has no path.
+pub(super) fn standardize(value: &mut Value, is_in_urn: bool) {
     match value {
-        Value::Object(keywords) => standardize_keywords(keywords),
-        Value::Array(schemas) => schemas.iter_mut().for_each(standardize),
+        Value::Object(keywords) => standardize_keywords(keywords, is_in_urn),
+        Value::Array(schemas) => schemas.iter_mut().for_each(|schema| standardize(schema, is_in_urn)),
         _ => {}
     }
 }
 
-fn standardize_keywords(keywords: &mut Map<String, Value>) {
-    keywords.retain(|keyword, value| keyword != "$schema" || !value.is_null());
+/// Whether a keyword has a value that validators pass over.
+fn is_ignored(keyword: &str, value: &Value) -> bool {
+    match keyword {
+        "$schema" => value.is_null(),
+        "format" | "contentEncoding" | "contentMediaType" => !value.is_string() && !value.is_object(),
+        // Draft 3 has this flag in the property.
+        "required" => value == false,
+        _ => false,
+    }
+}
+
+/// Returns what follows the scheme of an absolute URI.
+fn after_scheme(uri: &str) -> Option<&str> {
+    uri.split_once(':').filter(|(scheme, _)| !scheme.contains(['/', '#', '?'])).map(|(_, rest)| rest)
+}
+
+fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) {
+    keywords.retain(|keyword, value| !is_ignored(keyword, value));
+    let id =
+        keywords.get("$id").or_else(|| keywords.get("id")).and_then(Value::as_str).filter(|id| !id.starts_with('#'));
+    let is_in_urn = id.map_or(outer_is_urn, |id| after_scheme(id).is_some_and(|rest| !rest.starts_with('/')));
+    if let Some(Value::Object(schemas)) = keywords.get_mut("patternProperties") {
+        *schemas =
+            std::mem::take(schemas).into_iter().map(|(name, schema)| (with_plain_escapes(&name), schema)).collect();
+    }
     for (keyword, value) in keywords.iter_mut().filter(|(keyword, _)| !DATA.contains(&keyword.as_str())) {
         match (keyword.as_str(), value) {
-            ("$id" | "id" | "$ref", Value::String(uri)) => *uri = escaped(uri),
+            ("$id" | "id" | "$ref", Value::String(uri)) => {
+                // Nothing can be resolved against a URN, so a relative name means the reference of that name.
+                let lacks_base = if keyword == "$ref" { is_in_urn } else { outer_is_urn };
+                if lacks_base && !uri.is_empty() && !uri.starts_with('#') && after_scheme(uri).is_none() {
+                    *uri = format!("{BASE}{}", uri.trim_start_matches('/'));
+                }
+                *uri = escaped(uri);
+            }
             (keyword, Value::Object(schemas)) if NAMED.contains(&keyword) => {
                 for schema in schemas.values_mut() {
                     match schema.as_bool().filter(|_| keyword == "dependencies") {
                         // Draft-04 has no booleans as schemas.
                         Some(holds) => *schema = if holds { json!({}) } else { json!({ "not": {} }) },
-                        None => standardize(schema),
+                        None => standardize(schema, is_in_urn),
                     }
                 }
             }
-            (_, value) => standardize(value),
+            (_, value) => standardize(value, is_in_urn),
         }
     }
 }

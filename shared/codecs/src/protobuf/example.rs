@@ -1,80 +1,83 @@
 //! An example of a Protobuf message, in the JSON mapping.
 
+use super::plan::{Count, Field, Kind, Message, MessageId, Plan};
 use crate::error::{CodecError, Result};
 use crate::example::{Budget, endless, words};
-use prost_reflect::{Cardinality, FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 
 /// The word "example" in base64.
 const BYTES: &str = "ZXhhbXBsZQ==";
 
-pub(super) fn of(message: &MessageDescriptor, budget: &mut Budget) -> Result<Value> {
-    Walk { budget, open: Vec::new() }.message(message, "", 0)
+pub(super) fn of(plan: &Plan, message: MessageId, budget: &mut Budget) -> Result<Value> {
+    Walk { plan, budget, open: Vec::new() }.message(message, "", 0)
 }
 
 struct Walk<'a> {
+    plan: &'a Plan,
     budget: &'a mut Budget,
     /// The messages around the current value.
-    open: Vec<MessageDescriptor>,
+    open: Vec<MessageId>,
 }
 
 impl Walk<'_> {
-    fn message(&mut self, message: &MessageDescriptor, name: &str, depth: usize) -> Result<Value> {
-        if let Some(known) = well_known(message, name) {
+    fn message(&mut self, id: MessageId, name: &str, depth: usize) -> Result<Value> {
+        let message = &self.plan.messages[id];
+        if let Some(known) = well_known(self.plan, message, name) {
             return known;
         }
-        if self.open.contains(message) {
+        if self.open.contains(&id) {
             return Err(endless());
         }
-        self.open.push(message.clone());
+        self.open.push(id);
         let members = self.members(message, depth + 1);
         self.open.pop();
         members.map(Value::Object)
     }
 
-    fn members(&mut self, message: &MessageDescriptor, depth: usize) -> Result<Map<String, Value>> {
+    fn members(&mut self, message: &Message, depth: usize) -> Result<Map<String, Value>> {
         let (mut members, mut chosen) = (Map::new(), HashSet::new());
-        for field in message.fields() {
+        for field in message.fields.iter().filter(|field| !field.name.starts_with('[')) {
             self.budget.steps(1)?;
-            let oneof = field.field_descriptor_proto().oneof_index;
-            let is_required = field.cardinality() == Cardinality::Required;
+            let oneof = field.oneof;
+            let is_required = field.count == Count::Required;
             if !is_required && (!self.budget.fills(depth) || oneof.is_some_and(|oneof| chosen.contains(&oneof))) {
                 continue;
             }
-            let made = self.field(&field, depth).map_err(|error| error.within(field.name()));
+            let made = self.field(field, depth).map_err(|error| error.within(&field.name));
             if let Some(value) = if is_required { Some(made?) } else { self.budget.optional(made)? } {
                 chosen.extend(oneof);
-                members.insert(field.name().to_owned(), value);
+                members.insert(field.name.clone(), value);
             }
         }
         Ok(members)
     }
 
-    fn field(&mut self, field: &FieldDescriptor, depth: usize) -> Result<Value> {
-        match field.kind() {
-            Kind::Message(entry) if field.is_map() => {
-                let key = match entry.map_entry_key_field().kind() {
+    fn field(&mut self, field: &Field, depth: usize) -> Result<Value> {
+        match field.count {
+            Count::Map(entry) => {
+                let entry = &self.plan.messages[entry];
+                let key = match entry.fields[0].kind {
                     Kind::String => words::KEY,
                     Kind::Bool => "true",
                     _ => "1",
                 };
                 self.budget.value(0, depth)?;
-                Ok(json!({ key: self.single(&entry.map_entry_value_field(), field.name(), depth + 1)? }))
+                Ok(json!({ key: self.single(&entry.fields[1], &field.name, depth + 1)? }))
             }
-            _ if field.is_list() => {
+            Count::List | Count::PackedList => {
                 self.budget.value(0, depth)?;
-                Ok(json!([self.single(field, field.name(), depth + 1)?]))
+                Ok(json!([self.single(field, &field.name, depth + 1)?]))
             }
-            _ => self.single(field, field.name(), depth),
+            _ => self.single(field, &field.name, depth),
         }
     }
 
-    fn single(&mut self, field: &FieldDescriptor, name: &str, depth: usize) -> Result<Value> {
+    fn single(&mut self, field: &Field, name: &str, depth: usize) -> Result<Value> {
         self.budget.value(name.len(), depth)?;
-        let value = match field.kind() {
-            Kind::Message(message) => self.message(&message, name, depth)?,
-            kind => default(field).unwrap_or_else(|| scalar(&kind, name)),
+        let value = match field.kind {
+            Kind::Message(message) => self.message(message, name, depth)?,
+            kind => default(field).unwrap_or_else(|| scalar(self.plan, kind, name)),
         };
         self.budget.text(value.as_str().map_or(0, str::len))?;
         Ok(value)
@@ -82,40 +85,46 @@ impl Walk<'_> {
 }
 
 /// Returns the default of a proto2 field; `None` if it has none, or is empty, bytes or not finite.
-fn default(field: &FieldDescriptor) -> Option<Value> {
-    let text = field.field_descriptor_proto().default_value.as_deref().filter(|text| !text.is_empty())?;
-    match field.kind() {
+fn default(field: &Field) -> Option<Value> {
+    let text = field.default.as_deref().filter(|text| !text.is_empty())?;
+    match field.kind {
         Kind::Bytes => None,
         Kind::String | Kind::Enum(_) => Some(text.into()),
-        kind if has_64_bits(&kind) => text.parse::<i128>().ok().map(|whole| whole.to_string().into()),
+        Kind::Integer(of) if of.has_64_bits => integer(text).map(|whole| whole.to_string().into()),
+        Kind::Integer(_) => i64::try_from(integer(text)?).ok().map(Value::from),
         _ => text.parse().ok(),
     }
 }
 
-fn has_64_bits(kind: &Kind) -> bool {
-    matches!(kind, Kind::Int64 | Kind::Uint64 | Kind::Sint64 | Kind::Fixed64 | Kind::Sfixed64)
+/// Reads a decimal, octal or hexadecimal number.
+fn integer(text: &str) -> Option<i128> {
+    let (sign, digits) = text.strip_prefix('-').map_or((1, text), |digits| (-1, digits));
+    let hexadecimal = digits.strip_prefix("0x").or_else(|| digits.strip_prefix("0X"));
+    let (digits, radix) =
+        hexadecimal.map_or((digits, if digits.starts_with('0') { 8 } else { 10 }), |digits| (digits, 16));
+    u64::from_str_radix(digits, radix).ok().map(|whole| sign * i128::from(whole))
 }
 
-fn scalar(kind: &Kind, name: &str) -> Value {
+fn scalar(plan: &Plan, kind: Kind, name: &str) -> Value {
     match kind {
         Kind::Bool => true.into(),
         Kind::Float | Kind::Double => words::FRACTION.into(),
         Kind::String => words::text(name).into(),
         Kind::Bytes => BYTES.into(),
         // The first value usually means "not specified".
-        Kind::Enum(known) => known.get_value(1).unwrap_or_else(|| known.default_value()).name().into(),
-        _ if has_64_bits(kind) => words::integer(name).to_string().into(),
+        Kind::Enum(known) => plan.enums[known].names.get(&1).unwrap_or(&plan.enums[known].first).as_str().into(),
+        Kind::Integer(of) if of.has_64_bits => words::integer(name).to_string().into(),
         _ => words::integer(name).into(),
     }
 }
 
 /// Returns the example of a type that has a JSON form or a meaning of its own; `None` for any other type.
-fn well_known(message: &MessageDescriptor, name: &str) -> Option<Result<Value>> {
-    if message.full_name() == "confluent.type.Decimal" {
+fn well_known(plan: &Plan, message: &Message, name: &str) -> Option<Result<Value>> {
+    if message.name == "confluent.type.Decimal" {
         // 1250, so the number is 12.50.
         return Some(Ok(json!({"value": "BOI=", "precision": 4, "scale": 2})));
     }
-    Some(Ok(match message.full_name().strip_prefix("google.protobuf.")? {
+    Some(Ok(match message.name.strip_prefix("google.protobuf.")? {
         "Any" => return Some(Err(CodecError::new("the schema does not say what an Any holds"))),
         "Timestamp" => words::DATE_TIME.into(),
         "Duration" => "90s".into(),
@@ -124,7 +133,7 @@ fn well_known(message: &MessageDescriptor, name: &str) -> Option<Result<Value>> 
         "ListValue" => json!([words::text(name)]),
         "Value" => words::text(name).into(),
         "BoolValue" | "BytesValue" | "DoubleValue" | "FloatValue" | "Int32Value" | "Int64Value" | "StringValue"
-        | "UInt32Value" | "UInt64Value" => scalar(&message.get_field(1)?.kind(), name),
+        | "UInt32Value" | "UInt64Value" => scalar(plan, message.fields.first()?.kind, name),
         _ => return None,
     }))
 }

@@ -1,101 +1,171 @@
-//! Protobuf and its JSON mapping, by `prost-reflect`.
+//! Protobuf and its JSON mapping.
 
-mod bounded;
+mod decode;
+mod delimiter;
+mod descriptors;
+mod encode;
 mod example;
 mod indexes;
+mod plan;
+mod well_known;
+mod wire;
 
-use crate::Decoded;
+use crate::codec::Printed;
 use crate::error::{CodecError, Result};
 use crate::example::fullest;
-use crate::frame::{Encoded, Frame, MessageType};
+use crate::frame::{Encoded, Extent, Frame, MessageType};
 use crate::limits::{Tally, check_length};
-use prost_reflect::prost::Message;
-use prost_reflect::prost_types::FileDescriptorProto;
-use prost_reflect::{DescriptorPool, DynamicMessage, FileDescriptor, MessageDescriptor, SerializeOptions};
+use crate::options::JsonOptions;
+use crate::text::Json;
+use decode::Decoder;
+use descriptors::File;
+use encode::Encoder;
+use plan::{MessageId, Plan};
 use registrar_formats::protobuf::ProtobufSchema;
+use registrar_formats::{Schema, SchemaType, Strictness};
 use serde_json::Value;
+use std::collections::HashMap;
 
-pub(crate) struct ProtobufCodec(FileDescriptor);
+/// The types that every library can unpack from an `Any`, whether the schema imports them or not.
+const WELL_KNOWN: [&str; 6] = ["duration", "empty", "field_mask", "struct", "timestamp", "wrappers"];
+
+pub(crate) struct ProtobufCodec {
+    plan: Plan,
+    /// The file whose messages a record can be.
+    file: File,
+    /// The message indexes of each message of that file.
+    indexes: HashMap<MessageId, Vec<u8>>,
+    /// Those messages in the order of their full names, by which AWS Glue counts them.
+    sorted: Vec<MessageId>,
+}
 
 impl ProtobufCodec {
     pub(crate) fn new(schema: &ProtobufSchema) -> Result<Self> {
-        let read = |bytes: &Vec<u8>| FileDescriptorProto::decode(&bytes[..]).map_err(CodecError::of_schema);
-        let files = schema.file_descriptors().iter().map(read).collect::<Result<Vec<_>>>()?;
-        let name = files.first().map(|file| file.name().to_owned());
-        let mut pool = DescriptorPool::new();
-        pool.add_file_descriptor_protos(files.into_iter().rev()).map_err(CodecError::of_schema)?;
-        name.and_then(|name| pool.get_file_by_name(&name))
-            .map(Self)
-            .ok_or_else(|| CodecError::of_schema("it has no file"))
-    }
-
-    pub(crate) fn encode(&self, value: &Value, message_type: Option<&str>) -> Result<Encoded> {
-        let descriptor = self.named(message_type)?;
-        let indexes = indexes::write(&descriptor);
-        let message = read_message(descriptor.clone(), value)?;
-        // The library takes a rounded number for an integer. As a text, only a field with a floating point accepts it.
-        let quoted = with_large_doubles_quoted(value);
-        if quoted != *value {
-            read_message(descriptor, &quoted)?;
+        let mut all = schema.file_descriptors();
+        let (mut plan, mut files) = descriptors::read(&all)?;
+        if plan.message("google.protobuf.Any").is_some() {
+            all.extend(well_known_files(&files)?);
+            (plan, files) = descriptors::read(&all)?;
         }
-        bounded::check(&message, &mut Tally::default(), 0)?;
-        Ok(Encoded { payload: message.encode_to_vec(), indexes })
+        let file = effective(files)?;
+        let indexes = indexes::of_all(&plan, &file.messages);
+        let mut sorted: Vec<_> = indexes.keys().copied().collect();
+        sorted.sort_by_cached_key(|id| name_by_protoc(&plan.messages[*id]));
+        Ok(Self { plan, file, indexes, sorted })
     }
 
-    pub(crate) fn decode(&self, Frame { mut body, message_type }: Frame<'_>) -> Result<Decoded> {
-        let descriptor = match message_type {
-            MessageType::IndexesInBody => indexes::read(&self.0, &mut body),
-            MessageType::Indexes(mut bytes) => indexes::read(&self.0, &mut bytes),
-            MessageType::Named(name) => self.named(name),
-        }?;
-        check_length(body)?;
-        let message_type = Some(descriptor.full_name().to_owned());
-        let message = bounded::decode(descriptor, body, &mut Tally::default(), 0)?;
-        let options = SerializeOptions::new().use_proto_field_name(true);
-        let value = message.serialize_with_options(serde_json::value::Serializer, &options).map_err(CodecError::new)?;
-        Ok(Decoded { value, message_type })
+    pub(crate) fn encode(&self, value: &Json<'_>, message_type: Option<&str>) -> Result<Encoded> {
+        let id = self.named(message_type)?;
+        let mut encoder = Encoder { plan: &self.plan, out: Vec::with_capacity(128), tally: Tally::default() };
+        encoder.message(id, value)?;
+        Ok(self.with_indexes(id, encoder.out))
+    }
+
+    fn with_indexes(&self, id: MessageId, payload: Vec<u8>) -> Encoded {
+        Encoded { payload, indexes: self.indexes.get(&id).cloned().unwrap_or_default() }
+    }
+
+    /// Returns the type and the payload of a frame.
+    fn open<'a>(&self, Frame { mut body, message_type }: Frame<'a>) -> Result<(MessageId, &'a [u8])> {
+        let id = match message_type {
+            MessageType::IndexesInBody => indexes::read(&self.plan, &self.file.messages, &mut body)?,
+            MessageType::Indexes(mut bytes) => indexes::read(&self.plan, &self.file.messages, &mut bytes)?,
+            MessageType::Named(name) => self.named(name)?,
+            MessageType::Datum => self.named(None)?,
+            MessageType::SortedPosition => {
+                let position = crate::binary::varint(&mut body)?;
+                let found = usize::try_from(position).ok().and_then(|position| self.sorted.get(position));
+                *found.ok_or_else(|| {
+                    CodecError::new(format_args!("the schema has no message with the index {position}"))
+                })?
+            }
+        };
+        Ok((id, body))
+    }
+
+    pub(crate) fn reframed(&self, frame: Frame<'_>) -> Result<Encoded> {
+        self.open(frame).map(|(id, payload)| self.with_indexes(id, payload.to_vec()))
+    }
+
+    pub(crate) fn extent(&self, frame: Frame<'_>, is_all: bool) -> Result<Extent> {
+        self.open(frame).and_then(|(id, payload)| delimiter::extent(&self.plan.messages[id], payload, is_all))
+    }
+
+    pub(crate) fn decode<'a>(
+        &'a self,
+        frame: Frame<'_>,
+        reader: Option<&'a Self>,
+        options: JsonOptions,
+        out: &mut Vec<u8>,
+    ) -> Result<Printed<'a>> {
+        let (mut id, payload) = self.open(frame)?;
+        check_length(payload)?;
+        let name = &self.plan.messages[id].name;
+        if let Some(reader) = reader {
+            let missing = || CodecError::new(format_args!("the reader's schema has no message {name}"));
+            id = reader.plan.message(name).ok_or_else(missing)?;
+        }
+        let (plan, prints_zeros) = (&reader.unwrap_or(self).plan, options.zero_values);
+        let mut decoder = Decoder { plan, prints_zeros, out, tally: Tally::default(), unknown_fields: 0 };
+        decoder.message(id, payload, 0)?;
+        Ok(Printed { message_type: Some(name), unknown_fields: decoder.unknown_fields })
     }
 
     /// Returns the fullest example of the first message that `accept` takes.
     pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
-        fullest(|budget| accept(example::of(&self.named(None)?, budget)?))
+        fullest(|budget| accept(example::of(&self.plan, self.named(None)?, budget)?))
     }
 
     /// Finds a message of the file itself: indexes cannot name an imported one.
-    fn named(&self, name: Option<&str>) -> Result<MessageDescriptor> {
-        let Self(file) = self;
+    fn named(&self, name: Option<&str>) -> Result<MessageId> {
         let Some(name) = name else {
-            return file.messages().next().ok_or_else(|| CodecError::of_schema("it has no message"));
+            return self.file.messages.first().copied().ok_or_else(|| CodecError::of_schema("it has no message"));
         };
-        let find =
-            |name: &str| file.parent_pool().get_message_by_name(name).filter(|found| found.parent_file() == *file);
-        find(name).or_else(|| find(&format!("{}.{name}", file.package_name()))).ok_or_else(|| {
-            let known: Vec<_> = file.messages().map(|message| message.name().to_owned()).collect();
+        let is_own = |id: &MessageId| self.indexes.contains_key(id) && !self.plan.messages[*id].is_map_entry;
+        let find = |name: &str| self.plan.message(name).filter(is_own);
+        find(name).or_else(|| find(&format!("{}.{name}", self.file.package))).ok_or_else(|| {
+            let known: Vec<_> =
+                self.file.messages.iter().filter_map(|id| self.plan.messages[*id].name.rsplit('.').next()).collect();
             CodecError::new(format_args!("the schema has no message {name:?}; it has {}", known.join(", ")))
         })
     }
 }
 
-fn read_message(descriptor: MessageDescriptor, value: &Value) -> Result<DynamicMessage> {
-    let mut track = serde_path_to_error::Track::new();
-    let read = DynamicMessage::deserialize(descriptor, serde_path_to_error::Deserializer::new(value, &mut track));
-    read.map_err(|error| located(&error, &track.path()))
-}
-
-/// From 2^53 on, a double may differ from the whole number that was written.
-fn with_large_doubles_quoted(value: &Value) -> Value {
-    match value {
-        Value::Array(items) => items.iter().map(with_large_doubles_quoted).collect(),
-        Value::Object(members) => members.iter().map(|(name, one)| (name, with_large_doubles_quoted(one))).collect(),
-        _ if value.is_f64() && value.as_f64().is_some_and(|double| double.abs() >= 2_f64.powi(53)) => {
-            value.to_string().into()
-        }
-        _ => value.clone(),
+/// Returns the descriptors of the well-known files that are not among `files`.
+fn well_known_files(files: &[File]) -> Result<Vec<Vec<u8>>> {
+    let paths = WELL_KNOWN.map(|name| format!("google/protobuf/{name}.proto"));
+    let missing = paths.iter().filter(|path| files.iter().all(|file| file.name != **path));
+    let text = missing.fold("syntax = \"proto3\";".to_owned(), |text, path| text + "import \"" + path + "\";");
+    match registrar_formats::parse(SchemaType::Protobuf, &text, &[], Strictness::Existing)
+        .map_err(CodecError::of_schema)?
+    {
+        Schema::Protobuf(schema) => Ok(schema.file_descriptors()),
+        _ => Err(CodecError::of_schema("the well-known types cannot be read")),
     }
 }
 
-fn located(error: &serde_json::Error, path: &serde_path_to_error::Path) -> CodecError {
-    path.iter()
-        .rev()
-        .fold(CodecError::new(error), |error, part| error.within(part.to_string().trim_matches(['[', ']'])))
+/// Confluent's serializers take a file that has no message and one `import public` for the imported file.
+fn effective(mut files: Vec<File>) -> Result<File> {
+    let mut at = 0;
+    loop {
+        if at >= files.len() {
+            return Err(CodecError::of_schema("it has no file"));
+        }
+        let file = files.remove(at);
+        let imported = match (&file.messages[..], &file.public_imports[..]) {
+            ([], [path]) => files.iter().position(|other| other.name == *path),
+            _ => None,
+        };
+        let Some(imported) = imported else { return Ok(file) };
+        at = imported;
+    }
+}
+
+/// `protoc` begins the name of a map's entries with a capital letter, and the registry does not.
+fn name_by_protoc(message: &plan::Message) -> String {
+    let (mut name, start) = (message.name.clone(), message.name.rfind('.').map_or(0, |dot| dot + 1));
+    if let Some(first) = name.get_mut(start..=start).filter(|_| message.is_map_entry) {
+        first.make_ascii_uppercase();
+    }
+    name
 }

@@ -1,7 +1,6 @@
 //! Input that would exhaust stack, memory or time without the limits. Each case names the limit that ends it.
 
 use crate::{assert_refused, codec, decode};
-use prost_reflect::prost::encode_length_delimiter;
 use registrar_codecs::SchemaType::{Avro, Json, Protobuf};
 use registrar_codecs::limits::{MAX_DEPTH, MAX_MESSAGE_BYTES, MAX_VALUES};
 use registrar_codecs::{Codec, NamedText, SchemaType, hex};
@@ -13,8 +12,12 @@ const TREE: &str = r#"syntax = "proto3"; import "google/protobuf/any.proto";
     message M { repeated M more = 1; repeated int32 numbers = 2; google.protobuf.Any any = 3; }"#;
 
 fn field(number: u8, content: &[u8]) -> Vec<u8> {
-    let mut bytes = vec![number * 8 + 2];
-    encode_length_delimiter(content.len(), &mut bytes).unwrap();
+    let (mut bytes, mut length) = (vec![number * 8 + 2], content.len());
+    while length > 127 {
+        bytes.push(length.to_le_bytes()[0] | 128);
+        length >>= 7;
+    }
+    bytes.push(length.to_le_bytes()[0]);
     [&bytes, content].concat()
 }
 
@@ -34,11 +37,11 @@ fn hostile_bytes_meet_a_limit() {
         let huge = hex::parse("feffffff01").unwrap();
         let long_name = format!("enum E {{ {} = 0; }} message M {{ repeated E e = 1; }}", "A".repeat(10_000));
         for (language, schema, bytes, expected) in [
-            (Avro, LIST, vec![2; 1_000_000], "recursion"),
-            (Avro, r#"{"type":"record","name":"R","fields":[{"name":"r","type":"R"}]}"#, vec![], "recursion"),
-            (Avro, "\"string\"", huge.clone(), "allocat"),
-            (Avro, NULLS, huge, "allocat"),
-            (Avro, NULLS, [2, 0xfe, 0x7f, 0].repeat(100_000), "allocat"),
+            (Avro, LIST, vec![2; 1_000_000], "64 levels"),
+            (Avro, r#"{"type":"record","name":"R","fields":[{"name":"r","type":"R"}]}"#, vec![], "64 levels"),
+            (Avro, "\"string\"", huge.clone(), "no message holds the length"),
+            (Avro, NULLS, huge, "250000 values"),
+            (Avro, NULLS, [2, 0xfe, 0x7f, 0].repeat(100_000), "250000 values"),
             (Avro, "\"int\"", vec![0; MAX_MESSAGE_BYTES + 1], "more than 4194304 bytes"),
             (Protobuf, TREE, nested(5000, vec![], |inner| field(1, &inner)), "64 levels"),
             (Protobuf, TREE, nested(5000, vec![], in_any), "64 levels"),
@@ -46,8 +49,15 @@ fn hostile_bytes_meet_a_limit() {
             (Protobuf, TREE, field(2, &vec![0; MAX_VALUES]), "250000 values"),
             (Protobuf, TREE, field(1, &[]).repeat(MAX_VALUES), "250000 values"),
             (Protobuf, &long_name, field(1, &[0; 10_000]), "250000 values"),
-            (Json, "{}", vec![b'['; 10_000], "recursion"),
+            (Json, "{}", vec![b'['; 10_000], "64 levels"),
             (Json, "{}", format!("[{}0]", "0,".repeat(MAX_VALUES)).into(), "250000 values"),
+            (Json, r#"{"pattern":"^(?=a)(a+)+$"}"#, format!("\"{}!\"", "a".repeat(100)).into(), "steps"),
+            (
+                Json,
+                r#"{"patternProperties":{"^(?=a)(a+)+$":false}}"#,
+                format!("{{\"{}!\":1}}", "a".repeat(100)).into(),
+                "steps",
+            ),
             (Json, r#"{"pattern":"^(a+)+$"}"#, format!("\"{}!\"", "a".repeat(10_000)).into(), "does not match"),
         ] {
             assert_refused(decode(&codec(language, schema), &bytes), expected);

@@ -1,24 +1,52 @@
 //! Values, prefixes and dumps.
 
 use crate::{assert_refused, codec, decode};
-use registrar_codecs::{Codec, Frame, NamedText, SchemaId, SchemaKey, SchemaType, hex};
-use serde_json::{Value, json};
+use registrar_codecs::{AvroJson, Codec, Frame, JsonOptions, NamedText, SchemaId, SchemaKey, SchemaType, hex};
+use serde_json::json;
 
 #[test]
 fn values_and_bytes_are_as_the_rows_say() {
     for row in include_str!("values.tsv").lines().filter(|line| !line.starts_with('#')) {
         let [language, schema, way, given, expected] = row.split('\t').collect::<Vec<_>>().try_into().unwrap();
         let codec = || Codec::new(SchemaType::parse(language).unwrap(), schema, &[]);
-        let value = || given.parse::<Value>().unwrap();
-        let encoded = || Ok(hex::print(&codec()?.encode(&value(), None)?.payload));
-        let decoded = |digits| decode(&codec()?, &hex::parse(digits)?);
+        let mut words = way.split(' ');
+        let (way, options) = (words.next().unwrap(), words.fold(JsonOptions::default(), with_option));
+        let encoded = || Ok(hex::print(&codec()?.encode_text(given.as_bytes(), None, options)?.payload));
+        let decoded = |digits| {
+            let mut text = Vec::new();
+            codec()?.decode_text(Frame::bare(&hex::parse(digits)?, None), None, options, &mut text)?;
+            Ok(String::from_utf8(text).unwrap())
+        };
         match way {
             "!>" => assert_refused(encoded(), expected),
             "!<" => assert_refused(decoded(given), expected),
             ">" => assert_eq!(encoded(), Ok(expected.to_owned()), "{row}"),
-            _ => assert_eq!((encoded(), decoded(expected)), (Ok(expected.to_owned()), Ok(value())), "{row}"),
+            "<" => assert_eq!(decoded(expected), Ok(given.to_owned()), "{row}"),
+            _ => assert_eq!((encoded(), decoded(expected)), (Ok(expected.to_owned()), Ok(given.to_owned())), "{row}"),
         }
     }
+}
+
+fn with_option(mut options: JsonOptions, word: &str) -> JsonOptions {
+    match word {
+        "plain" => options.avro_json = Some(AvroJson::Plain),
+        "standard" => options.avro_json = Some(AvroJson::Standard),
+        "iso" => options.iso_times = true,
+        "zeros" => options.zero_values = true,
+        other => panic!("there is no option {other}"),
+    }
+    options
+}
+
+#[test]
+fn a_value_whose_number_may_be_rounded_is_refused() {
+    let decimal = codec(SchemaType::Avro, r#"{"type":"bytes","logicalType":"decimal","precision":30,"scale":6}"#);
+    assert_refused(decimal.encode(&"900719925474099.31".parse().unwrap(), None), "must be a string");
+    let long = codec(SchemaType::Protobuf, "message M { optional int64 a = 1; }");
+    assert_refused(long.encode(&r#"{"a":9007199254740993.0}"#.parse().unwrap(), None), "at /a");
+    let any = codec(SchemaType::Json, "{}");
+    assert_refused(decode(&any, b"[31415926535897932384]"), "use decode_text, at /0");
+    assert_eq!(decode(&any, b"[0.10, 1e2]"), Ok(json!([0.1, 100.0])));
 }
 
 #[test]

@@ -66,15 +66,13 @@ pub(super) fn applied(file: &File, linker: &Linker<'_>, purpose: Purpose) -> Fil
         return file;
     }
     let scope = Scope::of_package(file.package.as_deref().unwrap_or_default());
-    // In proto3 every enum begins with 0. Another file stays proto2: writing a zero value changes no reader's result.
-    let mut enums = file.all_types().into_iter().filter_map(Type::as_enum);
-    let may_be_proto3 = enums.all(|one| one.constants.first().is_some_and(|first| first.number == 0));
-    let mut applier =
-        Applier { linker, scope, drops_labels: purpose == Purpose::Wire && may_be_proto3, has_dropped: false };
+    let mut applier = Applier { linker, scope, drops_labels: purpose == Purpose::Wire, has_dropped: false };
     let features = Resolved::default().with(&file.options);
     applier.types(&mut file.types, features);
     applier.extends(&mut file.extends.items, features);
-    file.syntax = Some(if applier.has_dropped { Syntax::Proto3 } else { Syntax::Proto2 });
+    // On the wire the file has no syntax line, since `proto2` would say that its enums are closed.
+    let proto2 = (purpose == Purpose::Comparison).then_some(Syntax::Proto2);
+    file.syntax = if applier.has_dropped { Some(Syntax::Proto3) } else { proto2 };
     file
 }
 

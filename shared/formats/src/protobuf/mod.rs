@@ -15,6 +15,7 @@ mod features;
 mod findings;
 mod from_descriptor;
 mod from_options;
+mod groups;
 mod lex;
 mod limits;
 mod link;

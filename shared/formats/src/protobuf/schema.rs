@@ -13,8 +13,8 @@ use super::link::Linker;
 use super::model::{File, Type};
 use super::oneofs::Rules;
 use super::{
-    built_in, check, compat, editions, from_descriptor, normalize, parse, size, tags, text, to_descriptor, type_name,
-    without_extensions,
+    built_in, check, compat, editions, from_descriptor, groups, normalize, parse, size, tags, text, to_descriptor,
+    type_name, without_extensions,
 };
 use crate::budget::{Budget, Exceeded};
 use crate::outline::Outline;
@@ -136,7 +136,11 @@ impl ProtobufSchema {
     /// Returns the bytes of a `FileDescriptorProto` for the file, which comes first, and for everything that it imports.
     /// The features of editions are expressed in the terms of proto2 and proto3: groups, labels and `packed`.
     pub fn file_descriptors(&self) -> Vec<Vec<u8>> {
-        let schema = self.with_features_applied(Purpose::Wire);
+        let Inner { file, references, .. } = &*self.with_features_applied(Purpose::Wire).inner;
+        let references =
+            references.iter().map(|import| Import { name: import.name.clone(), file: groups::expanded(&import.file) });
+        let inner = Inner { file: groups::expanded(file), text: String::new(), references: references.collect() };
+        let schema = Self { inner: Arc::new(inner), targets: Arc::default() };
         schema.descriptors().iter().map(FileDescriptor::encode).collect()
     }
 

@@ -31,6 +31,13 @@ pub(crate) fn json(page: &Page<'_>, label: &str, value: &Value) -> Markup {
     if is_whole { fitting(page, label, &text) } else { long(page, label, &text) }
 }
 
+/// As [`json`], for a text whose numbers must keep their digits.
+pub(crate) fn json_text(page: &Page<'_>, label: &str, json: &[u8]) -> Markup {
+    let start = &json[..json.len().min(page.room.left() + 1)];
+    let text = indented(&String::from_utf8_lossy(start));
+    if start.len() == json.len() { fitting(page, label, &text) } else { long(page, label, &text) }
+}
+
 /// Keeps the first bytes, and refuses the others.
 struct Start {
     bytes: Vec<u8>,

@@ -11,10 +11,13 @@ use crate::page::{Answer, Page};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use maud::{Markup, html};
-use registrar_codecs::{Frame, SchemaKey, hex};
+use registrar_codecs::{AvroJson, Frame, JsonOptions, SchemaKey, hex};
 use registrar_model::ContextName;
 
-const FIELDS: [&str; 5] = ["message", "format", "header", "context", "id"];
+const FIELDS: [&str; 8] = ["message", "format", "header", "context", "id", "avro", "times", "zeros"];
+const AVRO_FORMS: [(&str, &str); 2] = [("", "Plain"), ("standard", "Standard")];
+const TIMES: [(&str, &str); 2] = [("", "Numbers"), ("iso", "ISO 8601")];
+const ZEROS: [(&str, &str); 2] = [("", "Left out"), ("shown", "Shown")];
 const FORMATS: [(&str, &str); 3] = [("", "Recognize it"), ("hex", "Hex"), ("base64", "Base64")];
 const CONSUME: &str = "kcat -b BROKER -t TOPIC -C -c 1 -f '%s' | base64";
 
@@ -37,6 +40,9 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
         div.filters {
             (select("Format", "format", fields.text("format"), FORMATS))
             (text_field("Context of the id", "context", fields.text("context")))
+            (select("Avro JSON", "avro", fields.text("avro"), AVRO_FORMS))
+            (select("Avro times", "times", fields.text("times"), TIMES))
+            (select("Protobuf zero values", "zeros", fields.text("zeros"), ZEROS))
         }
         details open[fields.given("header").or(fields.given("id")).is_some()] {
             summary { "The message has no prefix with an id" }
@@ -94,20 +100,27 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
         (context, id, frame)
     };
     let content: Content = page.api.get(id_route(&context, id, "")).await?;
-    let decoded = page.api.codec(&context, &content).await?.decode(frame).map_err(PageError::unfit)?;
+    let (codec, mut options, mut json) =
+        (page.api.codec(&context, &content).await?, JsonOptions::default(), Vec::new());
+    options.avro_json = (fields.text("avro") == "standard").then_some(AvroJson::Standard);
+    (options.iso_times, options.zero_values) = (fields.text("times") == "iso", fields.text("zeros") == "shown");
+    let decoded = codec.decode_text(frame, None, options, &mut json).map_err(PageError::unfit)?;
     Ok(html! {
         h2 { "Content" }
         p {
             (links::language(content.schema_type))
             ", written with "
             (links::id(page, &context, id))
-            @if let Some(name) = &decoded.message_type {
+            @if let Some(name) = decoded.message_type {
                 " as "
                 code { (name) }
             }
             "."
         }
-        (code::json(page, "Content", &decoded.value))
+        @if decoded.unknown_fields > 0 {
+            p.notice { "Fields that the schema does not have are left out: " (decoded.unknown_fields) "." }
+        }
+        (code::json_text(page, "Content", &json))
         ({
             share(
                 &FIELDS

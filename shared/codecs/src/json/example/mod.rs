@@ -58,6 +58,7 @@ impl JsonCodec {
 
     /// Returns an error for each JSON pointer at which a value is wrong.
     fn faults(&self, value: &Value) -> Result<BTreeMap<String, CodecError>> {
+        let value = &crate::text::Json::of(value);
         let errors = || {
             let errors = self.validator.iter().flat_map(|validator| validator.iter_errors(Metered(value)));
             errors.map(|error| (error.instance_path().to_string(), explained(&error))).collect()

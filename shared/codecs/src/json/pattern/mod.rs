@@ -4,10 +4,14 @@
 //! matches, so its patterns pay in advance for what that library may take.
 
 mod automaton;
+mod backtracking;
+
+pub(super) use backtracking::Backtracking;
 
 use super::metered::{Metered, MeteredJson};
 use crate::error::{CodecError, Result};
 use crate::limits::{MAX_PATTERN_BYTES, children};
+use crate::text::Json;
 use automaton::Automaton;
 use jsonschema::json::Node;
 use jsonschema::{Keyword, ValidationError};
@@ -31,31 +35,57 @@ const KEPT_OF_PARSING: usize = 16;
 /// Ignoring the case of a class takes as long as building so many bytes.
 const FOLDED_CLASS: usize = 64 << 10;
 
+/// What a byte of a pattern that needs backtracking may take, in Java's matcher and, for names, in that of the library.
+const BACKTRACKING_BYTE: usize = 256;
+const BACKTRACKING_NAME_BYTE: usize = 16 << 10;
+
+enum Matcher {
+    Linear(Automaton),
+    Backtracking(Backtracking),
+}
+
 pub(super) struct Patterns {
     left: usize,
-    of_texts: HashMap<String, Arc<Automaton>>,
+    of_texts: HashMap<String, Arc<Matcher>>,
     /// The states of each pattern for names.
     of_names: HashMap<String, usize>,
     /// The most states that one `patternProperties` may visit for a byte of a name.
     pub(super) name_states: usize,
+    pub(super) backtracking_names: Vec<Backtracking>,
 }
 
 impl Patterns {
     pub(super) fn new() -> Self {
-        Self { left: MAX_PATTERN_BYTES, of_texts: HashMap::new(), of_names: HashMap::new(), name_states: 0 }
+        Self {
+            left: MAX_PATTERN_BYTES,
+            of_texts: HashMap::new(),
+            of_names: HashMap::new(),
+            name_states: 0,
+            backtracking_names: Vec::new(),
+        }
     }
 
     /// Returns the check of the keyword `pattern`.
     pub(super) fn keyword(&mut self, pattern: &Value) -> Result<TextPattern> {
         let text = pattern.as_str().ok_or_else(|| CodecError::new("a pattern is not a string"))?;
         if let Some(known) = self.of_texts.get(text) {
-            return Ok(TextPattern { text: text.to_owned(), automaton: Arc::clone(known) });
+            return Ok(TextPattern { text: text.to_owned(), matcher: Arc::clone(known) });
         }
-        let unusable = || CodecError::new(format_args!("a pattern is invalid, or needs backtracking: \"{text}\""));
-        let parsed = self.parsed(text)?.ok_or_else(unusable)?;
-        let automaton = Arc::new(self.automaton(&parsed)?);
-        self.of_texts.insert(text.to_owned(), Arc::clone(&automaton));
-        Ok(TextPattern { text: text.to_owned(), automaton })
+        let matcher = Arc::new(match self.parsed(&with_plain_escapes(text))? {
+            Some(parsed) => Matcher::Linear(self.automaton(&parsed)?),
+            None => Matcher::Backtracking(
+                self.backtracking(text, BACKTRACKING_BYTE)?
+                    .ok_or_else(|| CodecError::new(format_args!("a pattern is invalid: \"{text}\"")))?,
+            ),
+        });
+        self.of_texts.insert(text.to_owned(), Arc::clone(&matcher));
+        Ok(TextPattern { text: text.to_owned(), matcher })
+    }
+
+    /// Returns `None` for an invalid pattern.
+    fn backtracking(&mut self, text: &str, bytes_per_byte: usize) -> Result<Option<Backtracking>> {
+        self.spend(text.len().saturating_mul(bytes_per_byte) + text.matches("\\p").count() * PARSED_ESCAPE)?;
+        Ok(Backtracking::new(text))
     }
 
     /// Pays for each `patternProperties` of a document. A `$ref` can make a schema of any object, so all are looked at.
@@ -66,12 +96,17 @@ impl Patterns {
         children(json).try_for_each(|child| self.admit_names(child))
     }
 
-    /// Returns the states of the pattern. An invalid one has none: the library refuses it if the schema uses it.
+    /// Returns the states of the pattern. The library refuses an invalid one if the schema uses it.
     fn for_names(&mut self, text: &str) -> Result<usize> {
         if let Some(&states) = self.of_names.get(text) {
             return Ok(states);
         }
-        let Some(parsed) = self.parsed(text)? else { return Ok(0) };
+        let Some(parsed) = self.parsed(text)? else {
+            let pattern = self.backtracking(text, BACKTRACKING_NAME_BYTE)?;
+            self.backtracking_names.extend(pattern);
+            self.of_names.insert(text.to_owned(), text.len());
+            return Ok(text.len());
+        };
         let states = self.automaton(&parsed)?.size();
         // The library compares a name with a literal pattern directly.
         let states = if jsonschema_regex::analyze_pattern(text).is_some() {
@@ -120,6 +155,12 @@ impl Patterns {
     }
 }
 
+/// Rewrites `\<` and `\>`, which Rust would read as the ends of a word.
+pub(super) fn with_plain_escapes(pattern: &str) -> String {
+    let parts = pattern.split(r"\\").map(|part| part.replace(r"\<", r"\x3c").replace(r"\>", r"\x3e"));
+    parts.collect::<Vec<_>>().join(r"\\")
+}
+
 fn may_ignore_case(pattern: &str) -> bool {
     let has_flag = |group: &str| group.chars().take_while(char::is_ascii_alphabetic).any(|flag| flag == 'i');
     pattern.split("(?").skip(1).any(has_flag)
@@ -132,18 +173,21 @@ fn too_large() -> CodecError {
 /// The keyword `pattern`.
 pub(super) struct TextPattern {
     text: String,
-    automaton: Arc<Automaton>,
+    matcher: Arc<Matcher>,
 }
 
 impl<'i> Keyword<'i, MeteredJson> for TextPattern {
-    fn validate(&self, instance: Metered<&'i Value>) -> std::result::Result<(), ValidationError<'i>> {
+    fn validate(&self, instance: Metered<&'i Json<'i>>) -> std::result::Result<(), ValidationError<'i>> {
         if self.is_valid(instance) {
             return Ok(());
         }
         Err(ValidationError::custom(format!("value does not match \"{}\"", self.text)))
     }
 
-    fn is_valid(&self, instance: Metered<&'i Value>) -> bool {
-        instance.as_string().is_none_or(|text| self.automaton.is_in(&text))
+    fn is_valid(&self, instance: Metered<&'i Json<'i>>) -> bool {
+        instance.as_string().is_none_or(|text| match &*self.matcher {
+            Matcher::Linear(automaton) => automaton.is_in(&text),
+            Matcher::Backtracking(pattern) => pattern.is_in(&text),
+        })
     }
 }

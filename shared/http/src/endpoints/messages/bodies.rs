@@ -1,15 +1,21 @@
 //! Bodies of the routes of the codecs.
 
-use crate::Framing;
 use crate::protocol::shape::Shape::{Any, Choice, Flag, Integer, List, Text};
 use crate::protocol::shape::{Member, Type, always, sometimes};
+use crate::{AvroJson, Framing};
 use serde::Deserialize;
 use serde_json::Value;
+use serde_json::value::RawValue;
 
 const ID: Member = sometimes("id", Integer(0), "The id of the schema to use.");
 const GUID: Member = sometimes("guid", Text, "The guid of the schema to use.");
 const VERSION: Member = sometimes("version", Integer(-1), "The version of `subject` to use; -1 is the latest.");
 const VALUE: Member = always("value", Any, "The message as JSON.");
+const AVRO_JSON: Member = sometimes(
+    "avroJson",
+    Choice(|| vec!["plain", "standard"]),
+    "The JSON form of Avro. If absent it is `plain`, but a union wrapper with two meanings is refused.",
+);
 const MESSAGE: Member = always("message", Text, "The key or value of the record, in base64.");
 const HEADER: Member = sometimes("header", Text, "The header `__key_schema_id` or `__value_schema_id`, in base64.");
 
@@ -18,6 +24,7 @@ pub(crate) static ENCODE_REQUEST: Type = Type {
     meaning: "A value to encode. Other members are refused.",
     members: &[
         VALUE,
+        AVRO_JSON,
         ID,
         GUID,
         VERSION,
@@ -36,6 +43,9 @@ pub(crate) static DECODE_REQUEST: Type = Type {
     members: &[
         MESSAGE,
         HEADER,
+        AVRO_JSON,
+        sometimes("isoTimes", Flag, "Whether Avro's dates, times and timestamps are given as ISO 8601."),
+        sometimes("zeroValues", Flag, "Whether Protobuf fields are given also when they are zero or empty."),
         sometimes("bare", Flag, "Whether the message has neither prefix nor header."),
         ID,
         GUID,
@@ -58,7 +68,8 @@ pub(crate) static INFER_REQUEST: Type = Type {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct EncodeRequest {
-    pub(crate) value: Value,
+    pub(crate) value: Box<RawValue>,
+    pub(crate) avro_json: Option<AvroJson>,
     pub(crate) id: Option<i64>,
     pub(crate) guid: Option<String>,
     pub(crate) version: Option<i64>,
@@ -74,6 +85,11 @@ pub(crate) struct DecodeRequest {
     pub(crate) header: Option<String>,
     #[serde(default)]
     pub(crate) bare: bool,
+    pub(crate) avro_json: Option<AvroJson>,
+    #[serde(default)]
+    pub(crate) iso_times: bool,
+    #[serde(default)]
+    pub(crate) zero_values: bool,
     pub(crate) id: Option<i64>,
     pub(crate) guid: Option<String>,
     pub(crate) version: Option<i64>,

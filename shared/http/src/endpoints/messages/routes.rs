@@ -7,7 +7,7 @@ use crate::protocol::shape::Shape::Named;
 use crate::service::call::{Answer, Call, json};
 use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
-use crate::{CodecOptions, Codecs, WireMessage};
+use crate::{CodecOptions, Codecs, JsonChoices, MessageContent, WireMessage};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use registrar_access::Action;
@@ -18,6 +18,7 @@ use registrar_api::ErrorCode::{
 };
 use registrar_model::{Guid, SchemaId, SchemaType, Subject, VersionSpec};
 use registrar_registry::{RegistryError, SchemaAddress, WholeSchema};
+use serde_json::value::RawValue;
 
 const GROUP: &str = "Messages";
 const ERRORS: &[ErrorCode] = &[
@@ -51,10 +52,13 @@ pub(crate) static ENCODE: Route = Route::post(
 
 async fn encode(call: Call) -> Answer {
     let codecs = codecs(&call)?;
-    let EncodeRequest { value, id, guid, version, message_type, framing } = call.read_own("encodeMessage.request")?;
+    let EncodeRequest { value, avro_json, id, guid, version, message_type, framing } =
+        call.read_own("encodeMessage.request")?;
     let address = named(&call, id, guid, version)?.map_or_else(|| in_subject(&call, VersionSpec::Latest), Ok)?;
     let schema = read_schema(&call, address).await?;
-    let wire = codecs.encode(&schema, &value, message_type.as_deref(), framing).map_err(cannot("encode"))?;
+    let choices = JsonChoices { avro_json, ..JsonChoices::default() };
+    let wire =
+        codecs.encode(&schema, value.get(), choices, message_type.as_deref(), framing).map_err(cannot("encode"))?;
     let (message, header) =
         (STANDARD.encode(wire.message).into(), wire.header.map(|header| STANDARD.encode(header).into()));
     json(&api::EncodedMessage { id: schema.id.get(), guid: schema.guid.to_string().into(), message, header })
@@ -80,7 +84,7 @@ pub(crate) static DECODE: Route = Route::post(
 
 async fn decode(call: Call) -> Answer {
     let codecs = codecs(&call)?;
-    let DecodeRequest { message, header, bare, id, guid, version, message_type } =
+    let DecodeRequest { message, header, bare, avro_json, iso_times, zero_values, id, guid, version, message_type } =
         call.read_own("decodeMessage.request")?;
     if (bare && header.is_some()) || (!bare && message_type.is_some()) {
         return Err(Failure::BadRequest("'messageType' needs 'bare', and 'bare' excludes 'header'".to_owned()));
@@ -95,19 +99,22 @@ async fn decode(call: Call) -> Answer {
         None => codecs.address(&wire, subject(&call)).map_err(cannot("decode"))?,
     };
     let schema = read_schema(&call, address).await?;
+    let choices = JsonChoices { avro_json, iso_times, zero_values };
     let decoded = if bare {
-        codecs.decode_bare(&schema, &wire.message, message_type.as_deref())
+        codecs.decode_bare(&schema, &wire.message, message_type.as_deref(), choices)
     } else {
-        codecs.decode(&schema, &wire)
+        codecs.decode(&schema, &wire, choices)
     };
-    let (value, message_type) = decoded.map_err(cannot("decode"))?;
+    let MessageContent { json: text, message_type, unknown_fields } = decoded.map_err(cannot("decode"))?;
+    let value = RawValue::from_string(text).map_err(|error| Failure::Internal(error.to_string()))?;
     let (schema_type, message_type) = (schema.content.schema_type.name().into(), message_type.map(Into::into));
     json(&api::DecodedMessage {
         id: schema.id.get(),
         guid: schema.guid.to_string().into(),
         schema_type,
         message_type,
-        value,
+        value: api::ExactJson(value),
+        unknown_fields: unknown_fields.try_into().ok().filter(|count| *count > 0),
     })
 }
 

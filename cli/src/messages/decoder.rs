@@ -1,0 +1,329 @@
+//! From the bytes of one record to its line of output.
+
+use super::catalog::{Catalog, Named};
+use super::glue;
+use super::progress::Progress;
+use super::schemas::FetchedSchema;
+use super::unfit;
+use super::window::Printer;
+use crate::failure::{Exit, Failure};
+use crate::output::Output;
+use clap::{Args, ValueEnum};
+use registrar_codecs::{Extent, Frame, JsonOptions, SchemaId, SchemaKey, hex};
+use registrar_formats::json_text::indented;
+use serde_json::Value;
+use std::borrow::Cow;
+use std::fmt::Display;
+use std::rc::Rc;
+
+/// How to print records whole, whatever their bytes.
+pub(crate) const SAFE_FLAGS: &str =
+    "print the records with kcat -f '%R%s' or rpk -f '%V{big32}%v', and decode them with --format length";
+const REPLACEMENT: &str = "\u{fffd}";
+
+/// What is read from a record, and what is printed.
+#[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+pub(crate) struct RecordFlags {
+    /// The header of the record that names the schema; the message then has no prefix
+    #[arg(long, value_name = "HEX", requires = "format", value_parser = |text: &str| hex::parse(text).map(Vec::into_boxed_slice))]
+    header: Option<Box<[u8]>>,
+    /// The message has neither prefix nor header
+    #[arg(long, requires = "format", conflicts_with = "header")]
+    bare: bool,
+    /// The type of a bare Protobuf message [default: the first of the schema]
+    #[arg(long, value_name = "NAME", requires = "bare", conflicts_with = "header")]
+    message_type: Option<String>,
+    /// Print each key with its value. The input has both: as JSON of a tool, as two lengths, or as two words on a line
+    #[arg(long)]
+    pub(crate) keys: bool,
+    /// What the keys are
+    #[arg(long, value_name = "FORMAT", requires = "keys", default_value = "auto")]
+    key_format: KeyFormat,
+    /// Print values as a consumer with this schema reads them: FILE, subject:NAME[@VERSION] or id:NUMBER
+    #[arg(long, value_name = "SCHEMA")]
+    reader: Option<String>,
+    /// Print Avro's dates, times and timestamps as ISO 8601
+    #[arg(long)]
+    iso_times: bool,
+    /// Print Protobuf fields also when they are zero or empty
+    #[arg(long)]
+    zero_values: bool,
+    /// Print each message in hex with Confluent's prefix, instead of its content
+    #[arg(long, conflicts_with_all = ["keys", "reader"])]
+    reframe: bool,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum KeyFormat {
+    /// A message if it names a schema, else text
+    Auto,
+    /// Text in UTF-8
+    Text,
+    /// Any bytes, which are printed in hex
+    Hex,
+}
+
+impl RecordFlags {
+    pub(crate) fn applied_to(&self, mut options: JsonOptions) -> JsonOptions {
+        (options.iso_times, options.zero_values) = (self.iso_times, self.zero_values);
+        options
+    }
+
+    /// Whether messages have no prefix, so that any bytes may be one.
+    pub(crate) fn lack_prefix(&self) -> bool {
+        self.bare || self.header.is_some()
+    }
+}
+
+/// The key or the value of a record.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Part<'a> {
+    /// `None` for a tombstone or a record without a key.
+    pub(crate) bytes: Option<&'a [u8]>,
+    /// The header of the record that names the schema.
+    pub(crate) header: Option<&'a [u8]>,
+    pub(crate) loss: Loss,
+}
+
+/// What a U+FFFD means in bytes that came through a tool.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Loss {
+    #[default]
+    None,
+    /// It may be a character of a string.
+    Possible,
+    Certain,
+}
+
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Record<'a> {
+    pub(crate) key: Part<'a>,
+    pub(crate) value: Part<'a>,
+    /// JSON members that say where the record lies, each with a comma.
+    pub(crate) origin: &'a str,
+    /// The schema of a container file.
+    pub(crate) schema: Option<&'a Rc<FetchedSchema>>,
+}
+
+impl<'a> Record<'a> {
+    pub(crate) fn of(key: Option<&'a [u8]>, value: Option<&'a [u8]>) -> Self {
+        Self {
+            key: Part { bytes: key, ..Part::default() },
+            value: Part { bytes: value, ..Part::default() },
+            ..Self::default()
+        }
+    }
+}
+
+pub(crate) struct Decoder<'a> {
+    pub(crate) flags: &'a RecordFlags,
+    pub(crate) catalog: Catalog<'a>,
+    pub(crate) options: JsonOptions,
+    pub(crate) output: Output,
+    pub(crate) is_indented: bool,
+    pub(crate) progress: Progress,
+    pub(crate) out: Printer,
+    pub(crate) unknown_fields: usize,
+}
+
+/// A message and its schema.
+struct Opened<'m> {
+    schema: Rc<FetchedSchema>,
+    content: Content<'m>,
+}
+
+enum Content<'m> {
+    Frame(Frame<'m>),
+    Glue(glue::Opened<'m>),
+}
+
+impl Opened<'_> {
+    fn frame(&self) -> Frame<'_> {
+        match &self.content {
+            Content::Frame(frame) => *frame,
+            Content::Glue(opened) => Frame::glue(&opened.data),
+        }
+    }
+}
+
+impl<'a> Decoder<'a> {
+    /// Prints a record, or deals with its failure.
+    pub(crate) fn take(&mut self, record: Record<'_>, place: impl Display) -> Result<(), Failure> {
+        let start = self.out.0.len();
+        let done = self.print(record, start).inspect_err(|_| self.out.0.truncate(start));
+        self.progress.count(done, place, &mut self.out)
+    }
+
+    /// Deals with a record whose bytes cannot be read.
+    pub(crate) fn refuse(&mut self, failure: Failure, place: impl Display) -> Result<(), Failure> {
+        self.progress.count(Err(failure), place, &mut self.out)
+    }
+
+    /// Returns how far the message at the start of `bytes` reaches; `None` if more bytes are needed.
+    pub(crate) fn extent(&mut self, bytes: &[u8], is_all: bool) -> Result<Option<Extent>, Failure> {
+        let Some(opened) = self.open(bytes, None, false)? else {
+            return if is_all { Err(too_short()) } else { Ok(None) };
+        };
+        if let Content::Glue(glue::Opened { rest: Some(rest), .. }) = opened.content {
+            return Ok(Some(Extent::Ends { rest }));
+        }
+        match opened.schema.codec.extent(opened.frame(), is_all) {
+            Err(error) if error.is_cut_off() && !is_all => Ok(None),
+            extent => extent.map(Some).map_err(unfit),
+        }
+    }
+
+    /// Returns `None` if the prefix is cut off.
+    fn open<'m>(
+        &mut self,
+        bytes: &'m [u8],
+        header: Option<&'m [u8]>,
+        is_key: bool,
+    ) -> Result<Option<Opened<'m>>, Failure>
+    where
+        'a: 'm,
+    {
+        let (flags, chosen) = (self.flags, self.catalog.flags);
+        let header = header.or(flags.header.as_deref().filter(|_| !is_key));
+        let (named, content) = if flags.bare && !is_key {
+            (Named::Value(chosen.key(None)), Content::Frame(Frame::bare(bytes, flags.message_type.as_deref())))
+        } else if header.is_none() && bytes.first() == Some(&glue::MAGIC) {
+            let Some(opened) = glue::open(bytes)? else { return Ok(None) };
+            let named =
+                if chosen.is_chosen() && !is_key { Named::Value(chosen.key(None)) } else { Named::Glue(opened.uuid) };
+            (named, Content::Glue(opened))
+        } else {
+            let (key, frame) = match Frame::read(bytes, header) {
+                Err(error) if error.is_cut_off() && header.is_none() => return Ok(None),
+                read => read.map_err(unfit)?,
+            };
+            (if is_key { Named::Key(key) } else { Named::Value(chosen.key(Some(key))) }, Content::Frame(frame))
+        };
+        Ok(Some(Opened { schema: self.catalog.get(named)?, content }))
+    }
+
+    fn print(&mut self, record: Record<'_>, start: usize) -> Result<(), Failure> {
+        let is_json = matches!(self.output, Output::Json) && !self.flags.reframe;
+        if is_json || self.flags.keys {
+            self.put("{");
+            self.put(if is_json { record.origin } else { "" });
+        }
+        if self.flags.keys {
+            self.put("\"key\":");
+            self.key(record.key).map_err(|failure| failure.exit.because(format!("the key: {failure}")))?;
+            self.put(if is_json { "," } else { ",\"value\":" });
+        }
+        self.checked(record.value, |decoder| decoder.value(record, is_json))?;
+        if is_json || self.flags.keys {
+            self.put("}");
+        }
+        if self.is_indented && !self.flags.reframe {
+            let line = self.out.0.split_off(start);
+            self.put(&indented(&String::from_utf8_lossy(&line)));
+        }
+        self.put("\n");
+        Ok(())
+    }
+
+    fn put(&mut self, text: &str) {
+        self.out.0.extend_from_slice(text.as_bytes());
+    }
+
+    /// Refuses a part in which a tool has replaced bytes. A U+FFFD is a character of its own only if it is printed as one.
+    fn checked(&mut self, part: Part<'_>, print: impl FnOnce(&mut Self) -> Result<(), Failure>) -> Result<(), Failure> {
+        if part.loss == Loss::None {
+            return print(self);
+        }
+        let count = |bytes: &[u8]| bytes.windows(3).filter(|three| *three == REPLACEMENT.as_bytes()).count();
+        let (start, given) =
+            (self.out.0.len(), [part.bytes, part.header].into_iter().flatten().map(count).sum::<usize>());
+        if given == 0 {
+            return print(self);
+        }
+        if part.loss == Loss::Possible && print(self).is_ok() && count(&self.out.0[start..]) == given {
+            return Ok(());
+        }
+        Err(unfit(format_args!(
+            "bytes are lost: a tool has replaced those that are no UTF-8 with U+FFFD; {SAFE_FLAGS}"
+        )))
+    }
+
+    fn key(&mut self, key: Part<'_>) -> Result<(), Failure> {
+        let Some(bytes) = key.bytes else {
+            self.put("null");
+            return Ok(());
+        };
+        let names_schema = key.header.is_some() || matches!(bytes, [0, _, _, _, _, ..] | [glue::MAGIC, 0 | 5, ..]);
+        let hint = |failure: Failure| failure.exit.because(format!("{failure}; --key-format hex prints any key"));
+        self.checked(key, |decoder| {
+            let text = match decoder.flags.key_format {
+                KeyFormat::Auto if names_schema => {
+                    let opened = decoder.open(bytes, key.header, true).map_err(hint)?.ok_or_else(too_short)?;
+                    return decoder.content(&opened, None).map(drop).map_err(hint);
+                }
+                KeyFormat::Hex => Cow::Owned(hex::print(bytes)),
+                _ => str::from_utf8(bytes).map_err(|_| hint(unfit("it is neither a message nor UTF-8")))?.into(),
+            };
+            decoder.put(&registrar_text::printable_line(&Value::from(text).to_string()));
+            Ok(())
+        })
+    }
+
+    fn value(&mut self, record: Record<'_>, is_json: bool) -> Result<(), Failure> {
+        let Some(bytes) = record.value.bytes else {
+            self.put(&if is_json { head(None, None) } else { String::new() });
+            self.put("null");
+            return Ok(());
+        };
+        let opened = match record.schema {
+            Some(schema) => Opened { schema: Rc::clone(schema), content: Content::Frame(Frame::datum(bytes)) },
+            None => self.open(bytes, record.value.header, false)?.ok_or_else(too_short)?,
+        };
+        let reader = self.flags.reader.as_ref().map(|source| self.catalog.reader(source, opened.schema.schema_type));
+        let (reader, start) = (reader.transpose()?, self.out.0.len());
+        let message_type = self.content(&opened, reader.as_deref())?;
+        if self.flags.reframe {
+            let id = opened.schema.id.ok_or_else(|| Exit::Usage.because("--reframe needs a schema with an id"))?;
+            let message = opened.schema.codec.reframed(opened.frame()).map_err(unfit)?.with_prefix(SchemaKey::Id(id));
+            self.out.0.truncate(start);
+            hex::append(&mut self.out.0, &message);
+        } else if is_json {
+            self.out.0.splice(start..start, head(Some(&opened.schema), message_type).into_bytes());
+        }
+        Ok(())
+    }
+
+    /// Prints a message, and returns its type.
+    fn content<'s>(
+        &mut self,
+        opened: &'s Opened<'_>,
+        reader: Option<&'s FetchedSchema>,
+    ) -> Result<Option<&'s str>, Failure> {
+        if let Content::Glue(glue::Opened { rest: Some(rest @ 1..), .. }) = opened.content {
+            return Err(unfit(format_args!("{rest} bytes follow the compressed data")));
+        }
+        let printed = opened.schema.codec.decode_text(
+            opened.frame(),
+            reader.map(|reader| &reader.codec),
+            self.options,
+            &mut self.out.0,
+        );
+        let printed = printed.map_err(unfit)?;
+        // A reader's schema leaves fields out on purpose.
+        self.unknown_fields += if reader.is_none() { printed.unknown_fields } else { 0 };
+        Ok(printed.message_type)
+    }
+}
+
+fn too_short() -> Failure {
+    unfit("the message is too short to name a schema")
+}
+
+/// Returns the members of `--output json` up to the value.
+fn head(schema: Option<&FetchedSchema>, message_type: Option<&str>) -> String {
+    let id = Value::from(schema.and_then(|schema| schema.id).map(SchemaId::get));
+    let guid = Value::from(schema.and_then(|schema| schema.guid).map(|guid| guid.to_string()));
+    let (language, name) = (Value::from(schema.map(|schema| schema.schema_type.name())), Value::from(message_type));
+    format!(r#""id":{id},"guid":{guid},"schemaType":{language},"messageType":{name},"value":"#)
+}

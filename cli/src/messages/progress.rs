@@ -1,0 +1,99 @@
+//! What happens to a record that fails.
+
+use super::unfit;
+use super::window::Printer;
+use crate::failure::{Exit, Failure};
+use crate::output::note;
+use clap::{Args, ValueEnum};
+use registrar_codecs::{AvroJson, CodecError, JsonOptions, limits};
+use std::fmt::Display;
+use tokio::runtime::Handle;
+
+/// The flags that `encode` and `decode` share.
+#[derive(Debug, Args)]
+pub(crate) struct MessageFlags {
+    /// The JSON form of Avro [default: plain, but a union wrapper with two meanings is refused]
+    #[arg(long, value_name = "FORM")]
+    avro_json: Option<Form>,
+    /// Report each record that fails, and go on; the exit status is 3 if any did
+    #[arg(long)]
+    keep_going: bool,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Form {
+    /// Optional values as they are, and decimals as digits
+    Plain,
+    /// That of the specification and of kafka-avro-console-consumer: unions wrapped, and decimals as bytes
+    Standard,
+}
+
+impl MessageFlags {
+    pub(crate) fn options(&self) -> JsonOptions {
+        let mut options = JsonOptions::default();
+        options.avro_json = self.avro_json.map(|form| match form {
+            Form::Plain => AvroJson::Plain,
+            Form::Standard => AvroJson::Standard,
+        });
+        options
+    }
+
+    pub(crate) fn progress(&self) -> Progress {
+        Progress { keeps_going: self.keep_going, records: 0, failed: 0 }
+    }
+}
+
+/// Runs a loop over messages on one deep stack, so that no message maps its own. `work` waits for the registry with the handle.
+pub(crate) fn in_one_loop<T>(work: impl FnOnce(&Handle) -> T) -> T {
+    tokio::task::block_in_place(|| limits::on_deep_stack(|| work(&Handle::current())))
+}
+
+/// Returns the failure for a value that a codec refuses.
+pub(crate) fn refused(error: &CodecError) -> Failure {
+    if error.needs_avro_json() {
+        return unfit(format_args!("{error}; choose --avro-json plain or --avro-json standard"));
+    }
+    unfit(error)
+}
+
+/// The counts of a command.
+pub(crate) struct Progress {
+    keeps_going: bool,
+    records: u64,
+    failed: u64,
+}
+
+impl Progress {
+    /// Counts a record. Returns an error if the command ends with it: no later record would fare better with a registry that
+    /// is down or refuses the credentials.
+    pub(crate) fn count(
+        &mut self,
+        done: Result<(), Failure>,
+        place: impl Display,
+        out: &mut Printer,
+    ) -> Result<(), Failure> {
+        self.records += 1;
+        let Err(failure) = done else { return out.flush_if_full() };
+        self.failed += 1;
+        let failure = failure.exit.because(format!("{place}: {failure}"));
+        if !self.keeps_going || !matches!(failure.exit, Exit::Finding | Exit::NotFound | Exit::Failed) {
+            return Err(failure);
+        }
+        out.flush()?;
+        note(&failure.message);
+        Ok(())
+    }
+
+    /// Writes what is left, also after a failure, and gives the verdict of the command.
+    pub(crate) fn finish(&self, done: Result<(), Failure>, verb: &str, out: &mut Printer) -> Result<(), Failure> {
+        done.and(out.flush())?;
+        let summary = format!("{} {verb}, {} failed", self.records - self.failed, self.failed);
+        if self.failed > 0 {
+            return Err(Exit::Finding.because(summary));
+        }
+        if self.keeps_going {
+            note(&summary);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,96 @@
+//! Hex and base64, with one record on a line or wrapped over several.
+
+use super::WrittenAs;
+use crate::failure::Failure;
+use crate::messages::decoder::{Decoder, Record};
+use crate::messages::glue;
+use crate::messages::window::Window;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use registrar_codecs::{Extent, hex};
+
+/// The widths at which `xxd -p`, `openssl`, `basenc`, `base64` and `fold` wrap.
+const WIDTHS: [usize; 5] = [32, 60, 64, 76, 80];
+/// Most lines of one message that begin like another message.
+const MAX_DOUBTS: usize = 1000;
+
+pub(super) fn read(input: &mut Window, format: WrittenAs, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+    let (has_keys, lack_prefix, mut number) = (decoder.flags.keys, decoder.flags.lack_prefix(), 0_usize);
+    loop {
+        let mut end = input.line_end(0, &mut decoder.out)?;
+        if end == 0 {
+            return Ok(());
+        }
+        let (width, mut lines) = (input.bytes()[..end].trim_ascii().len(), 1);
+        if WIDTHS.contains(&width) && !has_keys && !lack_prefix {
+            (end, lines) = wrapped(input, end, format, decoder)?;
+        }
+        let text = &input.bytes()[..end];
+        let place = format_args!("{}, line {}", input.name, number + 1);
+        if width > 0 || lack_prefix || has_keys && text.contains(&b' ') {
+            match parts(text, format, has_keys) {
+                Ok([key, value]) => decoder.take(Record::of(key.as_deref(), value.as_deref()), place)?,
+                Err(failure) => decoder.refuse(failure, place)?,
+            }
+        }
+        number += lines;
+        input.consume(end);
+    }
+}
+
+/// Returns the key and the value of a line. Beside a key, an empty word is null.
+fn parts(text: &[u8], format: WrittenAs, has_keys: bool) -> Result<[Option<Vec<u8>>; 2], Failure> {
+    let word = |text: &[u8]| match text.trim_ascii() {
+        b"null" | b"NULL" if format == WrittenAs::Hex || has_keys => Ok(None),
+        b"" if has_keys => Ok(None),
+        text => bytes(text, format).map(Some),
+    };
+    if !has_keys {
+        return Ok([None, word(text)?]);
+    }
+    let blank = text.iter().position(|byte| matches!(byte, b' ' | b'\t'));
+    let (key, value) = text.split_at(blank.ok_or("with --keys a line has the key, a blank and the value")?);
+    Ok([word(key)?, word(value)?])
+}
+
+fn bytes(text: &[u8], format: WrittenAs) -> Result<Vec<u8>, Failure> {
+    let read = if format == WrittenAs::Base64 {
+        let unbroken = || text.iter().copied().filter(|byte| !byte.is_ascii_whitespace()).collect::<Vec<_>>();
+        STANDARD.decode(text).or_else(|_| STANDARD.decode(unbroken())).map_err(|error| format!("not base64: {error}"))
+    } else {
+        let text = str::from_utf8(text).map_err(|_| "neither hex nor a message with a prefix; see --format")?;
+        hex::parse_dump(text).map_err(|error| error.to_string())
+    };
+    Ok(read.map_err(|why| format!("{why}; see --format"))?)
+}
+
+/// Returns where the message ends whose first line ends at `end` and is as wide as tools wrap, and the number of its lines.
+fn wrapped(
+    input: &mut Window,
+    mut end: usize,
+    format: WrittenAs,
+    decoder: &mut Decoder<'_>,
+) -> Result<(usize, usize), Failure> {
+    let (width, mut lines, mut doubts) = (input.bytes()[..end].trim_ascii().len(), 1, 0);
+    let extent = |text: &[u8], decoder: &mut Decoder<'_>| decoder.extent(&bytes(text, format)?, false);
+    // A message that ends by itself is printed without waiting for the next line.
+    if matches!(extent(&input.bytes()[..end], decoder), Ok(Some(Extent::Ends { .. }))) {
+        return Ok((end, lines));
+    }
+    loop {
+        let next_end = input.line_end(end, &mut decoder.out)?;
+        let next = input.bytes()[end..next_end].trim_ascii();
+        let Some(start) = bytes(next, format).ok().filter(|_| (1..=width).contains(&next.len())) else { break };
+        if matches!(start[..], [0, 0, _, _, _, ..] | [glue::MAGIC, 0 | 5, ..]) {
+            doubts += 1;
+            if doubts > MAX_DOUBTS || !matches!(extent(&input.bytes()[..end], decoder), Ok(None)) {
+                break;
+            }
+        }
+        (end, lines) = (next_end, lines + 1);
+        if next.len() < width {
+            break;
+        }
+    }
+    Ok((end, lines))
+}

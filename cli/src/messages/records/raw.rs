@@ -1,0 +1,99 @@
+//! The bytes of one message, or of several with a line feed after each. Only the schema tells such a line feed from data.
+
+use crate::failure::{Exit, Failure};
+use crate::messages::decoder::{Decoder, Record, SAFE_FLAGS};
+use crate::messages::unfit;
+use crate::messages::window::Window;
+use crate::output::note;
+use registrar_codecs::{Extent, after_tombstone};
+
+/// The magic byte and the id.
+const PREFIX_BYTES: usize = 5;
+
+pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+    if decoder.flags.lack_prefix() || !input.has(1, &mut decoder.out)? {
+        input.until(&mut decoder.out, |_| None)?;
+        return decoder.take(Record::of(None, Some(input.bytes())), &input.name);
+    }
+    let mut number = 0_u64;
+    while input.has(1, &mut decoder.out)? {
+        number += 1;
+        let found = next(input, decoder)?;
+        let place = format_args!("{}, record {number}", input.name);
+        let length = match found {
+            Ok((message, length)) => {
+                decoder.take(Record::of(None, message.map(|end| &input.bytes()[..end])), place)?;
+                length
+            }
+            Err(failure) => {
+                decoder.refuse(explained(failure, input.bytes()), place)?;
+                let starts_record = |three: &[u8]| three == b"\n\0\0";
+                input.until(&mut decoder.out, |bytes| bytes.windows(3).position(starts_record).map(|at| at + 1))?
+            }
+        };
+        input.consume(length);
+    }
+    Ok(())
+}
+
+/// The length of a message, or `None` for a tombstone, and the length with what ends it.
+type Lengths = (Option<usize>, usize);
+
+/// The outer error is one of the input, and the inner one of the record.
+fn next(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<Result<Lengths, Failure>, Failure> {
+    if input.bytes().starts_with(b"N") {
+        input.has(b"NULL\n".len(), &mut decoder.out)?;
+    }
+    if let Some(rest) = after_tombstone(input.bytes()) {
+        return Ok(Ok((None, input.bytes().len() - rest.len())));
+    }
+    loop {
+        let bytes = input.bytes();
+        match decoder.extent(bytes, input.is_all) {
+            Err(failure) => return Ok(Err(failure)),
+            Ok(Some(Extent::Ends { rest })) if rest > 0 || input.is_all => return Ok(ended(bytes, bytes.len() - rest)),
+            Ok(Some(Extent::Open)) if input.is_all => return Ok(open(bytes, decoder)),
+            Ok(_) => input.more(&mut decoder.out)?,
+        }
+    }
+}
+
+fn ended(bytes: &[u8], end: usize) -> Result<Lengths, Failure> {
+    match &bytes[end..] {
+        [b'\n', ..] => Ok((Some(end), end + 1)),
+        // JSON may have white space after its value. The other languages refuse it when they are decoded.
+        rest if rest.trim_ascii().is_empty() => Ok((Some(bytes.len()), bytes.len())),
+        _ => Err(unfit(format_args!(
+            "the message ends after {end} bytes, and no line feed follows; is it of another schema?"
+        ))),
+    }
+}
+
+/// Takes the rest of the input for a message that has no end of its own.
+fn open(bytes: &[u8], decoder: &mut Decoder<'_>) -> Result<Lengths, Failure> {
+    let prefix = &bytes[..PREFIX_BYTES.min(bytes.len())];
+    // Only the Avro schema `bytes` takes a line feed after its end for data, too.
+    let takes_anything = matches!(decoder.extent(&[bytes, b"\n"].concat(), true), Ok(Some(Extent::Open)));
+    if takes_anything && bytes.windows(1 + prefix.len()).any(|part| part[0] == b'\n' && part[1..] == *prefix) {
+        return Err(unfit("the input seems to have several messages, and their schema does not say where they end"));
+    }
+    if takes_anything && bytes.ends_with(b"\n") {
+        note(&format!(
+            "warning: the last line feed is taken for a part of the message; if a tool added it, {SAFE_FLAGS}"
+        ));
+    }
+    Ok((Some(bytes.len()), bytes.len()))
+}
+
+/// Adds the remedy to the failure to find a record in `bytes`.
+fn explained(failure: Failure, bytes: &[u8]) -> Failure {
+    match (failure.exit, bytes) {
+        (Exit::NotFound | Exit::Finding, [0, _, _, 5..=255, 0, 0, ..] | [0, _, 1..=255, _, 0, 0, ..]) => {
+            failure.exit.because(format!("{failure}; if each message follows its length, add --format length"))
+        }
+        (Exit::Finding, _) if bytes.contains(&b'\n') => {
+            unfit(format_args!("{failure}; if these are several records, {SAFE_FLAGS}"))
+        }
+        _ => failure,
+    }
+}

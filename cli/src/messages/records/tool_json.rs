@@ -1,0 +1,107 @@
+//! Records as `kcat -J` and `rpk topic consume` print them.
+//!
+//! `kcat` puts bytes into its strings as they are, so its output is whole but no UTF-8. `rpk` writes `\ufffd` for such a byte,
+//! and `jq` that character itself.
+
+use crate::failure::Failure;
+use crate::messages::decoder::{Decoder, Loss, Part, Record};
+use crate::messages::unfit;
+use crate::messages::window::Window;
+use serde::Deserialize;
+use serde::de::{Deserializer, Visitor};
+use serde_json::Value;
+use std::fmt;
+
+/// A string that need not be UTF-8.
+struct Bytes(Vec<u8>);
+
+impl<'de> Deserialize<'de> for Bytes {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_bytes(Self(Vec::new()))
+    }
+}
+
+impl Visitor<'_> for Bytes {
+    type Value = Self;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a string")
+    }
+
+    fn visit_bytes<E>(self, bytes: &[u8]) -> Result<Self, E> {
+        Ok(Self(bytes.to_vec()))
+    }
+}
+
+/// `H` is an item of the headers: `kcat` lists names and values in turn, and `rpk` has an object for each.
+#[derive(Deserialize)]
+struct Printed<H> {
+    topic: String,
+    partition: Option<i64>,
+    offset: Option<i64>,
+    key: Option<Bytes>,
+    #[serde(alias = "payload")]
+    value: Option<Bytes>,
+    #[serde(default = "Vec::new")]
+    headers: Vec<H>,
+}
+
+#[derive(Deserialize)]
+struct Header {
+    key: Option<Bytes>,
+    value: Option<Bytes>,
+}
+
+fn parse(text: &[u8]) -> Result<Printed<Header>, Failure> {
+    let Ok(Printed { topic, partition, offset, key, value, headers }) =
+        serde_json::from_slice::<Printed<Option<Bytes>>>(text)
+    else {
+        return serde_json::from_slice(text).map_err(|error| {
+            unfit(format_args!("this is JSON, but no record as kcat -J or rpk topic consume print it: {error}"))
+        });
+    };
+    let mut items = headers.into_iter();
+    let headers = std::iter::from_fn(|| Some(Header { key: items.next()?, value: items.next()? })).collect();
+    Ok(Printed { topic, partition, offset, key, value, headers })
+}
+
+pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+    let mut number = 0_u64;
+    while let Some(length) = input.next_json(&mut decoder.out)? {
+        number += 1;
+        let (text, place) = (&input.bytes()[..length], format_args!("{}, record {number}", input.name));
+        match parse(text) {
+            Ok(printed) => printed.hand_over(loss(text), place, decoder)?,
+            Err(failure) => decoder.refuse(failure, place)?,
+        }
+        input.consume(length);
+    }
+    Ok(())
+}
+
+fn loss(text: &[u8]) -> Loss {
+    match str::from_utf8(text) {
+        Ok(text) if text.contains(r"\ufffd") || text.contains(r"\uFFFD") => Loss::Certain,
+        Ok(_) => Loss::Possible,
+        Err(_) => Loss::None,
+    }
+}
+
+impl Printed<Header> {
+    fn hand_over(&self, loss: Loss, place: fmt::Arguments<'_>, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+        let (key, value) = (
+            self.part(self.key.as_ref(), b"__key_schema_id", loss),
+            self.part(self.value.as_ref(), b"__value_schema_id", loss),
+        );
+        let [topic, partition, offset] = [Value::from(&*self.topic), self.partition.into(), self.offset.into()];
+        let origin = format!(r#""topic":{topic},"partition":{partition},"offset":{offset},"#);
+        let record = Record { key, value, origin: &registrar_text::printable_line(&origin), schema: None };
+        decoder.take(record, format_args!("{place} (partition {partition}, offset {offset})"))
+    }
+
+    fn part<'a>(&'a self, bytes: Option<&'a Bytes>, header: &[u8], loss: Loss) -> Part<'a> {
+        let found = self.headers.iter().rfind(|one| one.key.as_ref().is_some_and(|name| name.0 == header));
+        let header = found.and_then(|one| one.value.as_ref()).map(|value| &value.0[..]);
+        Part { bytes: bytes.map(|bytes| &bytes.0[..]), header, loss }
+    }
+}

@@ -1,0 +1,275 @@
+//! From JSON straight to Avro's bytes.
+
+use super::decimal::Decimal;
+use super::plan::{Field, Plan, Record, Shape, Type, TypeId, Union};
+use super::time::Time;
+use super::wire::{put_long, put_size, put_sized};
+use crate::error::{Cause, CodecError, Result};
+use crate::limits::Tally;
+use crate::options::AvroJson;
+use crate::text::{Digits, Json, Member, nearest};
+
+/// Branches are searched one by one. So many of them count as a value.
+const BRANCHES_PER_VALUE: usize = 16;
+
+/// How JSON is read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Form {
+    /// The plain form, where the standard form does not contradict it.
+    Unchosen,
+    Plain,
+    Standard,
+    /// The form of a field's default: unions are not wrapped, and decimals are bytes.
+    Default,
+}
+
+pub(super) struct Encoder<'a> {
+    plan: &'a Plan,
+    form: Form,
+    pub(super) out: Vec<u8>,
+    tally: Tally,
+    /// For second readings, which must not use up what the message may cost.
+    other_tally: Tally,
+}
+
+impl<'a> Encoder<'a> {
+    pub(super) fn new(plan: &'a Plan, chosen: Option<AvroJson>) -> Self {
+        let form = match chosen {
+            None => Form::Unchosen,
+            Some(AvroJson::Plain) => Form::Plain,
+            Some(AvroJson::Standard) => Form::Standard,
+        };
+        Self { plan, form, out: Vec::with_capacity(128), tally: Tally::default(), other_tally: Tally::default() }
+    }
+
+    pub(super) fn value(&mut self, of: TypeId, value: &Json<'_>, depth: usize) -> Result<()> {
+        let of = &self.plan.types[of];
+        if let Shape::Union(union) = &of.shape {
+            return self.union(union, value, depth);
+        }
+        self.tally.count(value.own_bytes(), depth)?;
+        match (&of.shape, value) {
+            (Shape::Record(record), Json::Object(members)) => self.record(&of.name, record, members, depth + 1),
+            (Shape::Array(item), Json::Array(items)) => self.array(*item, items, depth + 1),
+            (Shape::Map(item), Json::Object(members)) => self.map(*item, members, depth + 1),
+            (Shape::Bytes(size, decimal), _) => self.bytes(of, *size, *decimal, value),
+            (shape, _) => self.scalar(shape, value).ok_or_else(|| match shape {
+                Shape::Int(Some(time)) | Shape::Long(Some(time)) if value.as_str().is_some() => {
+                    value.is_not(&time.expected())
+                }
+                _ => value.is_not(&of.name),
+            }),
+        }
+    }
+
+    fn scalar(&mut self, shape: &Shape, value: &Json<'_>) -> Option<()> {
+        let out = &mut self.out;
+        match (shape, value) {
+            (Shape::Null, Json::Null) => {}
+            (Shape::Boolean, Json::Bool(flag)) => out.push(u8::from(*flag)),
+            (Shape::Int(time), _) => put_long(out, i32::try_from(whole(value, *time)?).ok()?.into()),
+            (Shape::Long(time), _) => put_long(out, whole(value, *time)?),
+            (Shape::Float, _) => out.extend_from_slice(&nearest::<f32>(value)?.to_le_bytes()),
+            (Shape::Double, _) => out.extend_from_slice(&nearest::<f64>(value)?.to_le_bytes()),
+            (Shape::String, Json::String(text)) => put_sized(out, text.as_bytes()),
+            (Shape::Enum(known), Json::String(symbol)) => put_size(out, *known.positions.get(&**symbol)?),
+            _ => return None,
+        }
+        Some(())
+    }
+
+    fn bytes(&mut self, of: &Type, size: Option<usize>, decimal: Option<Decimal>, value: &Json<'_>) -> Result<()> {
+        self.tally.text(decimal.map_or(0, |decimal| size.unwrap_or(decimal.precision)))?;
+        let bytes = match (decimal.filter(|_| matches!(self.form, Form::Unchosen | Form::Plain)), value) {
+            (Some(_), Json::Number(number)) if number.is_rounded => {
+                return Err(CodecError::new("a decimal of more than 15 digits must be a string, or be given as text"));
+            }
+            (Some(decimal), Json::Number(number)) => decimal.parse(&number.text, size)?,
+            (Some(decimal), Json::String(text)) => decimal.parse(text, size)?,
+            _ => (value.as_str().and_then(latin1))
+                .filter(|bytes| size.is_none_or(|size| size == bytes.len()))
+                .ok_or_else(|| value.is_not(&of.name))?,
+        };
+        if let (Some(decimal), Form::Standard) = (decimal, self.form) {
+            decimal.check(&bytes)?;
+        }
+        if size.is_none() {
+            put_size(&mut self.out, bytes.len());
+        }
+        self.out.extend_from_slice(&bytes);
+        Ok(())
+    }
+
+    fn array(&mut self, of: TypeId, items: &[Json<'_>], depth: usize) -> Result<()> {
+        if !items.is_empty() {
+            put_size(&mut self.out, items.len());
+        }
+        for (index, item) in items.iter().enumerate() {
+            self.value(of, item, depth).map_err(|error| error.within(&index.to_string()))?;
+        }
+        self.out.push(0);
+        Ok(())
+    }
+
+    /// The keys are sorted, so that equal maps give equal bytes and land in one partition.
+    fn map(&mut self, of: TypeId, members: &[Member<'_>], depth: usize) -> Result<()> {
+        let mut sorted: Vec<_> = members.iter().collect();
+        sorted.sort_unstable_by_key(|member| &member.0);
+        if !sorted.is_empty() {
+            put_size(&mut self.out, sorted.len());
+        }
+        for (key, value) in sorted {
+            put_sized(&mut self.out, key.as_bytes());
+            self.value(of, value, depth).map_err(|error| error.within(key))?;
+        }
+        self.out.push(0);
+        Ok(())
+    }
+
+    fn record(&mut self, name: &str, record: &Record, members: &[Member<'_>], depth: usize) -> Result<()> {
+        let is_in_order = members.len() <= record.fields.len()
+            && members.iter().zip(&record.fields).all(|((name, _), field)| *name == field.name);
+        let mut placed = Vec::new();
+        if !is_in_order {
+            self.tally.add(members.len() / BRANCHES_PER_VALUE + record.fields.len() / BRANCHES_PER_VALUE)?;
+            placed.resize(record.fields.len(), None);
+            for (key, value) in members {
+                let unknown = || CodecError::new(format_args!("{name} has no such field")).within(key);
+                placed[*record.positions.get(&**key).ok_or_else(unknown)?] = Some(value);
+            }
+        }
+        for (at, field) in record.fields.iter().enumerate() {
+            let given = if is_in_order { members.get(at).map(|(_, value)| value) } else { placed[at] };
+            let written = match given {
+                Some(value) => self.value(field.of, value, depth),
+                None => self.default(field, depth),
+            };
+            written.map_err(|error| error.within(&field.name))?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn default(&mut self, field: &Field, depth: usize) -> Result<()> {
+        let value = field.default.as_ref().ok_or_else(|| CodecError::new("a field without a default is missing"))?;
+        self.tally.text(field.name.len())?;
+        self.in_form(Form::Default, |encoder| encoder.value(field.of, value, depth))
+    }
+
+    fn in_form<T>(&mut self, form: Form, work: impl FnOnce(&mut Self) -> T) -> T {
+        let outer = std::mem::replace(&mut self.form, form);
+        let result = work(self);
+        self.form = outer;
+        result
+    }
+
+    /// Takes the first reading that fits. If none does, the error is that of the reading that came furthest.
+    fn union(&mut self, union: &Union, value: &Json<'_>, depth: usize) -> Result<()> {
+        self.tally.add(union.branches.len() / BRANCHES_PER_VALUE)?;
+        let (plan, form, start) = (self.plan, self.form, self.out.len());
+        let wrapped = wrapped(plan, union, value);
+        let is_wrapper_first = union.is_choice && form != Form::Default;
+        let plain = plain_branches(plan, union, value, form).map(|index| (index, value));
+        let readings = wrapped.filter(|_| is_wrapper_first).into_iter().chain(plain);
+        let mut furthest: Option<CodecError> = None;
+        for (index, content) in readings.chain(wrapped.filter(|_| !is_wrapper_first)) {
+            put_size(&mut self.out, index);
+            match self.value(union.branches[index], content, depth) {
+                Ok(()) => {
+                    let may_differ = form == Form::Unchosen && (plan.has_decimals || std::ptr::eq(content, value));
+                    return wrapped
+                        .filter(|_| may_differ)
+                        .map_or(Ok(()), |other| self.compare(union, other, start, depth));
+                }
+                Err(error) if self.tally.is_over() || error.needs_avro_json() => return Err(error),
+                Err(error) => furthest = furthest.filter(|known| known.depth() > error.depth()).or(Some(error)),
+            }
+            self.out.truncate(start);
+        }
+        if let Some(reading) = wrapped.filter(|_| form == Form::Unchosen)
+            && self.standard_bytes(union, reading, depth)?.is_some()
+        {
+            return Err(CodecError::new("the value fits only in Avro's standard JSON form").caused(Cause::AvroJson));
+        }
+        Err(furthest.filter(|error| error.depth() > 0 || !union.is_choice || wrapped.is_some()).unwrap_or_else(|| {
+            let names = union.branches.iter().map(|id| &*plan.types[*id].name).collect::<Vec<_>>().join(" or ");
+            value.is_not(&if form == Form::Standard { format!("an object that names {names}") } else { names })
+        }))
+    }
+
+    /// Refuses the bytes from `start` on if the standard form gives others.
+    fn compare(&mut self, union: &Union, reading: Reading<'_, '_>, start: usize, depth: usize) -> Result<()> {
+        if self.standard_bytes(union, reading, depth)?.is_some_and(|bytes| bytes != self.out[start..]) {
+            let problem =
+                "the union wrapper has one meaning in Avro's plain JSON form and another in the standard form";
+            return Err(CodecError::new(problem).caused(Cause::AvroJson));
+        }
+        Ok(())
+    }
+
+    fn standard_bytes(
+        &mut self,
+        union: &Union,
+        (index, content): Reading<'_, '_>,
+        depth: usize,
+    ) -> Result<Option<Vec<u8>>> {
+        let mut other = Self::new(self.plan, Some(AvroJson::Standard));
+        other.tally = std::mem::take(&mut self.other_tally);
+        put_size(&mut other.out, index);
+        let written = other.value(union.branches[index], content, depth);
+        self.other_tally = other.tally;
+        match written {
+            Err(error) if self.other_tally.is_over() => {
+                Err(error.prefixed("the two JSON forms cannot be compared").caused(Cause::AvroJson))
+            }
+            written => Ok(written.ok().map(|()| other.out)),
+        }
+    }
+}
+
+/// The position of a branch, and the value for it.
+type Reading<'v, 't> = (usize, &'v Json<'t>);
+
+fn wrapped<'v, 't>(plan: &Plan, union: &Union, value: &'v Json<'t>) -> Option<Reading<'v, 't>> {
+    let [(name, content)] = value.members() else { return None };
+    Some((union.branches.iter().position(|id| plan.types[*id].name == *name)?, content))
+}
+
+/// Returns the positions of the branches that a value without a wrapper may mean, the best first.
+fn plain_branches(plan: &Plan, union: &Union, value: &Json<'_>, form: Form) -> impl Iterator<Item = usize> {
+    let is_ranked = union.is_choice && form != Form::Default;
+    let shapes = move || union.branches.iter().map(move |id| &plan.types[*id].shape);
+    let has_double = is_ranked && shapes().any(|shape| matches!(shape, Shape::Double));
+    let rank = move |shape: &Shape| match (shape, value) {
+        _ if !is_ranked => 0,
+        (Shape::Float, _) if has_double => 2,
+        (Shape::Float, Json::Number(number)) => u8::from(!is_kept::<f32>(&number.text)),
+        (Shape::Double, Json::Number(number)) => u8::from(!is_kept::<f64>(&number.text)),
+        // A text is a time only if no branch takes it as it is.
+        (Shape::Int(_) | Shape::Long(_), Json::String(_)) => 1,
+        _ => 0,
+    };
+    let may_fit = move |shape: &Shape| {
+        matches!(shape, Shape::Null) == value.is_null() && (form != Form::Standard || value.is_null())
+    };
+    (0..if is_ranked { 3 } else { 1 }).flat_map(move |wanted| {
+        shapes().enumerate().filter(move |(_, shape)| may_fit(shape) && rank(shape) == wanted).map(|(index, _)| index)
+    })
+}
+
+/// Whether a number is printed with the same digits after it was stored in this type.
+fn is_kept<F: std::str::FromStr + std::fmt::LowerExp>(text: &str) -> bool {
+    text.parse::<F>().is_ok_and(|number| Digits::parse(&format!("{number:e}")) == Digits::parse(text))
+}
+
+fn whole(value: &Json<'_>, time: Option<Time>) -> Option<i64> {
+    match value {
+        Json::Number(number) => number.text.parse().ok(),
+        Json::String(text) => time?.parse(text),
+        _ => None,
+    }
+}
+
+/// Reads bytes as Avro's JSON has them: one character from U+0000 to U+00FF for each.
+pub(super) fn latin1(text: &str) -> Option<Vec<u8>> {
+    text.chars().map(|character| character.try_into().ok()).collect()
+}

@@ -1,0 +1,177 @@
+//! A schema as a table of types, made once for all its messages.
+
+use super::decimal::Decimal;
+use super::time::Time;
+use crate::error::{CodecError, Result};
+use crate::limits::MAX_NAME_BYTES;
+use crate::text::{Json, print};
+use serde_json::Value;
+use std::collections::HashMap;
+
+/// The position of a type in its plan.
+pub(super) type TypeId = usize;
+
+#[derive(Default)]
+pub(super) struct Plan {
+    pub(super) types: Vec<Type>,
+    pub(super) root: TypeId,
+    pub(super) has_decimals: bool,
+}
+
+pub(super) struct Type {
+    /// The name of the type as a branch of a union.
+    pub(super) name: String,
+    /// The name as that of a JSON member.
+    pub(super) label: Box<[u8]>,
+    pub(super) aliases: Vec<String>,
+    pub(super) shape: Shape,
+}
+
+pub(super) enum Shape {
+    Null,
+    Boolean,
+    Int(Option<Time>),
+    Long(Option<Time>),
+    Float,
+    Double,
+    String,
+    /// `fixed` if it has a size.
+    Bytes(Option<usize>, Option<Decimal>),
+    Enum(Enum),
+    Array(TypeId),
+    Map(TypeId),
+    Record(Record),
+    Union(Union),
+}
+
+pub(super) struct Enum {
+    pub(super) symbols: Vec<String>,
+    pub(super) positions: HashMap<String, usize>,
+    pub(super) default: Option<usize>,
+}
+
+pub(super) struct Record {
+    pub(super) fields: Vec<Field>,
+    pub(super) positions: HashMap<String, usize>,
+    pub(super) name_bytes: usize,
+}
+
+pub(super) struct Field {
+    pub(super) name: String,
+    pub(super) label: Box<[u8]>,
+    pub(super) aliases: Vec<String>,
+    pub(super) of: TypeId,
+    pub(super) default: Option<Json<'static>>,
+}
+
+pub(super) struct Union {
+    pub(super) branches: Vec<TypeId>,
+    /// Whether it has several branches besides `null`, so that the plain form names the branch, too.
+    pub(super) is_choice: bool,
+}
+
+impl Plan {
+    /// Reads the JSON of `with_full_names`, which the parser of the registry has checked.
+    pub(super) fn new(json: &Value) -> Result<Self> {
+        let mut builder = Builder::default();
+        builder.plan.root = builder.add(json)?;
+        Ok(builder.plan)
+    }
+}
+
+#[derive(Default)]
+struct Builder<'a> {
+    plan: Plan,
+    named: HashMap<&'a str, TypeId>,
+}
+
+impl<'a> Builder<'a> {
+    fn push(&mut self, name: &str, shape: Shape) -> TypeId {
+        self.plan.types.push(Type { name: name.to_owned(), label: print::label(name), aliases: Vec::new(), shape });
+        self.plan.types.len() - 1
+    }
+
+    fn add(&mut self, json: &'a Value) -> Result<TypeId> {
+        if let Value::Array(branches) = json {
+            let branches: Vec<_> = branches.iter().map(|branch| self.add(branch)).collect::<Result<_>>()?;
+            let is_choice = branches.iter().filter(|id| self.plan.types[**id].name != "null").count() > 1;
+            return Ok(self.push("union", Shape::Union(Union { branches, is_choice })));
+        }
+        let kind = text(json.get("type").unwrap_or(json))?;
+        let time = || Time::of(kind, json["logicalType"].as_str()?);
+        let shape = match kind {
+            "record" | "error" | "enum" | "fixed" if json.is_object() => return self.define(kind, json),
+            "array" if json.is_object() => Shape::Array(self.add(&json["items"])?),
+            "map" if json.is_object() => Shape::Map(self.add(&json["values"])?),
+            "null" => Shape::Null,
+            "boolean" => Shape::Boolean,
+            "int" => Shape::Int(time()),
+            "long" => Shape::Long(time()),
+            "float" => Shape::Float,
+            "double" => Shape::Double,
+            "string" => Shape::String,
+            "bytes" => self.bytes(json, None),
+            name => {
+                let unknown = || CodecError::of_schema(format_args!("{name} is not defined"));
+                return self.named.get(name).copied().ok_or_else(unknown);
+            }
+        };
+        Ok(self.push(kind, shape))
+    }
+
+    fn bytes(&mut self, json: &Value, size: Option<usize>) -> Shape {
+        let decimal = Decimal::of(json);
+        self.plan.has_decimals |= decimal.is_some();
+        Shape::Bytes(size, decimal)
+    }
+
+    /// The type gets its position before its shape, since a record may contain itself.
+    fn define(&mut self, kind: &str, json: &'a Value) -> Result<TypeId> {
+        let name = text(&json["name"])?;
+        let id = self.push(name, Shape::Null);
+        self.named.insert(name, id);
+        self.plan.types[id].aliases = texts(&json["aliases"])?;
+        self.plan.types[id].shape = match kind {
+            "fixed" => {
+                let size = json["size"].as_u64().and_then(|size| size.try_into().ok());
+                self.bytes(json, Some(size.ok_or_else(|| CodecError::of_schema("a fixed type has no size"))?))
+            }
+            "enum" => {
+                let symbols = texts(&json["symbols"])?;
+                let positions: HashMap<_, _> = symbols.iter().cloned().zip(0..).collect();
+                let default = json["default"].as_str().and_then(|symbol| positions.get(symbol).copied());
+                Shape::Enum(Enum { symbols, positions, default })
+            }
+            _ => Shape::Record(self.record(json)?),
+        };
+        Ok(id)
+    }
+
+    fn record(&mut self, json: &'a Value) -> Result<Record> {
+        let field = |json: &'a Value| {
+            let name = text(&json["name"])?;
+            Ok(Field {
+                name: name.to_owned(),
+                label: print::label(name),
+                aliases: texts(&json["aliases"])?,
+                of: self.add(&json["type"])?,
+                default: json.get("default").map(Json::of),
+            })
+        };
+        let fields: Vec<_> = json["fields"].as_array().into_iter().flatten().map(field).collect::<Result<_>>()?;
+        let positions = fields.iter().map(|field| field.name.clone()).zip(0..).collect();
+        Ok(Record { name_bytes: fields.iter().map(|field| field.name.len()).sum(), fields, positions })
+    }
+}
+
+fn texts(json: &Value) -> Result<Vec<String>> {
+    json.as_array().into_iter().flatten().map(|name| text(name).map(str::to_owned)).collect()
+}
+
+fn text(name: &Value) -> Result<&str> {
+    let text = name.as_str().ok_or_else(|| CodecError::of_schema(format_args!("{name} is not a name")))?;
+    if text.len() > MAX_NAME_BYTES {
+        return Err(CodecError::of_schema(format_args!("a name has more than {MAX_NAME_BYTES} bytes")));
+    }
+    Ok(text)
+}

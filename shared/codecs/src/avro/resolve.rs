@@ -1,0 +1,149 @@
+//! Avro's schema resolution: the bytes of a value in the writer's schema become its bytes in the reader's.
+
+use super::encode::Encoder;
+use super::plan::{Plan, Record, Shape, Type, TypeId};
+use super::wire::{self, Blocks, put_size};
+use crate::error::{CodecError, Result};
+use crate::limits::Tally;
+
+/// Branches and aliases are searched one by one. So many of them count as a value.
+const NAMES_PER_VALUE: usize = 16;
+
+pub(super) struct Resolver<'a> {
+    writer: &'a Plan,
+    reader: &'a Plan,
+    pub(super) rest: &'a [u8],
+    tally: Tally,
+    /// Writes the defaults of the reader, all within one limit.
+    defaults: Encoder<'a>,
+}
+
+impl<'a> Resolver<'a> {
+    pub(super) fn new(writer: &'a Plan, reader: &'a Plan, rest: &'a [u8]) -> Self {
+        Self { writer, reader, rest, tally: Tally::default(), defaults: Encoder::new(reader, None) }
+    }
+
+    pub(super) fn value(&mut self, from: TypeId, to: TypeId, out: &mut Vec<u8>, depth: usize) -> Result<()> {
+        let (written, wanted) = (&self.writer.types[from], &self.reader.types[to]);
+        match (&written.shape, &wanted.shape) {
+            (Shape::Union(union), _) => {
+                let branch = *wire::chosen(&mut self.rest, &union.branches, "branch")?;
+                return self.value(branch, to, out, depth);
+            }
+            (_, Shape::Union(union)) => {
+                self.tally.add(union.branches.len() / NAMES_PER_VALUE)?;
+                let branches = || union.branches.iter().map(|id| &self.reader.types[*id]);
+                let same = branches().position(|branch| branch.name == written.name && matches(written, branch));
+                let index = same.or_else(|| branches().position(|branch| matches(written, branch)));
+                let index = index.ok_or_else(|| unreadable(written, wanted))?;
+                put_size(out, index);
+                return self.value(from, union.branches[index], out, depth);
+            }
+            _ if !matches(written, wanted) => return Err(unreadable(written, wanted)),
+            _ => self.tally.count(wanted.aliases.len(), depth)?,
+        }
+        match (&written.shape, &wanted.shape) {
+            (Shape::Record(written), Shape::Record(wanted)) => self.record(written, wanted, out, depth + 1),
+            (Shape::Array(from), Shape::Array(to)) => self.items(false, *from, *to, out, depth + 1),
+            (Shape::Map(from), Shape::Map(to)) => self.items(true, *from, *to, out, depth + 1),
+            _ => self.scalar(from, wanted, out),
+        }
+    }
+
+    #[expect(clippy::cast_precision_loss, reason = "a promotion takes the nearest value")]
+    fn scalar(&mut self, from: TypeId, wanted: &Type, out: &mut Vec<u8>) -> Result<()> {
+        let rest = &mut self.rest;
+        match (&self.writer.types[from].shape, &wanted.shape) {
+            (Shape::Int(_) | Shape::Long(_), Shape::Float) => out.extend((wire::long(rest)? as f32).to_le_bytes()),
+            (Shape::Int(_) | Shape::Long(_), Shape::Double) => out.extend((wire::long(rest)? as f64).to_le_bytes()),
+            (Shape::Float, Shape::Double) => {
+                out.extend(f64::from(f32::from_le_bytes(crate::binary::array(rest)?)).to_le_bytes());
+            }
+            (Shape::Enum(written), Shape::Enum(known)) => {
+                let symbol = wire::chosen(rest, &written.symbols, "symbol")?;
+                let unknown = || CodecError::new(format_args!("the reader's {} has no symbol {symbol}", wanted.name));
+                put_size(out, known.positions.get(symbol).copied().or(known.default).ok_or_else(unknown)?);
+            }
+            _ => {
+                let before = *rest;
+                wire::skip(self.writer, from, rest, &mut Tally::default(), 0)?;
+                out.extend_from_slice(&before[..before.len() - rest.len()]);
+            }
+        }
+        Ok(())
+    }
+
+    fn items(&mut self, has_keys: bool, from: TypeId, to: TypeId, out: &mut Vec<u8>, depth: usize) -> Result<()> {
+        let mut blocks = Blocks::default();
+        while blocks.has_next(&mut self.rest)? {
+            put_size(out, 1);
+            if has_keys {
+                wire::put_sized(out, wire::sized(&mut self.rest, None)?);
+            }
+            self.value(from, to, out, depth)?;
+        }
+        out.push(0);
+        Ok(())
+    }
+
+    fn record(&mut self, written: &Record, wanted: &Record, out: &mut Vec<u8>, depth: usize) -> Result<()> {
+        let mut targets = vec![None; written.fields.len()];
+        for (at, field) in wanted.fields.iter().enumerate() {
+            self.tally.add(field.aliases.len() / NAMES_PER_VALUE)?;
+            let is_free = |alias: &&String| !wanted.positions.contains_key(*alias);
+            let mut names = std::iter::once(&field.name).chain(field.aliases.iter().filter(is_free));
+            if let Some(source) = names.find_map(|name| written.positions.get(name)) {
+                targets[*source] = Some(at);
+            }
+        }
+        let mut parts = vec![None; wanted.fields.len()];
+        for (field, target) in written.fields.iter().zip(targets) {
+            let read = match target {
+                Some(at) => self.value(field.of, wanted.fields[at].of, parts[at].insert(Vec::new()), depth),
+                None => wire::skip(self.writer, field.of, &mut self.rest, &mut self.tally, depth),
+            };
+            read.map_err(|error| error.within(&field.name))?;
+        }
+        for (field, mut part) in wanted.fields.iter().zip(parts) {
+            if part.is_none() {
+                self.defaults.default(field, depth).map_err(|error| error.within(&field.name))?;
+            }
+            out.append(part.as_mut().unwrap_or(&mut self.defaults.out));
+        }
+        Ok(())
+    }
+}
+
+/// Whether a value of one type can be read as the other, apart from what it contains. Where both have a logical type it must
+/// mean the same, since another scale or unit would change the value.
+fn matches(written: &Type, wanted: &Type) -> bool {
+    let short = |name| str::rsplit(name, '.').next();
+    let is_named =
+        || std::iter::once(&wanted.name).chain(&wanted.aliases).any(|name| short(name) == short(&written.name));
+    match (&written.shape, &wanted.shape) {
+        (Shape::Record(_), Shape::Record(_)) | (Shape::Enum(_), Shape::Enum(_)) => is_named(),
+        (Shape::Bytes(size, decimal), Shape::Bytes(wanted_size, wanted_decimal)) => {
+            size == wanted_size && is_named() && decimal.zip(*wanted_decimal).is_none_or(|(a, b)| a.scale == b.scale)
+        }
+        (Shape::Int(time), Shape::Int(other) | Shape::Long(other)) | (Shape::Long(time), Shape::Long(other)) => {
+            time.zip(*other).is_none_or(|(time, other)| time == other)
+        }
+        (Shape::Null, Shape::Null)
+        | (Shape::Boolean, Shape::Boolean)
+        | (Shape::Int(_) | Shape::Long(_) | Shape::Float, Shape::Float | Shape::Double)
+        | (Shape::Double, Shape::Double)
+        | (Shape::String, Shape::String | Shape::Bytes(None, None))
+        | (Shape::Bytes(None, _), Shape::String)
+        | (Shape::Array(_), Shape::Array(_))
+        | (Shape::Map(_), Shape::Map(_)) => true,
+        _ => false,
+    }
+}
+
+fn unreadable(written: &Type, wanted: &Type) -> CodecError {
+    let remark = if written.name == wanted.name { ", whose size, scale or unit differs" } else { "" };
+    CodecError::new(format_args!(
+        "the writer's {} cannot be read as the reader's {}{remark}",
+        written.name, wanted.name
+    ))
+}

@@ -1,0 +1,99 @@
+//! The parts of Avro's binary encoding.
+
+use super::plan::{Plan, Shape, TypeId};
+use crate::binary::{array, put_varint, take, unzigzag, varint, zigzag};
+use crate::error::{CodecError, Result};
+use crate::limits::{MAX_MESSAGE_BYTES, Tally};
+
+pub(super) fn long(bytes: &mut &[u8]) -> Result<i64> {
+    varint(bytes).map(unzigzag)
+}
+
+pub(super) fn int(bytes: &mut &[u8]) -> Result<i32> {
+    let number = long(bytes)?;
+    number.try_into().map_err(|_| CodecError::new(format_args!("{number} is too large for an int")))
+}
+
+/// Reads so many bytes, or a length and the bytes.
+pub(super) fn sized<'a>(bytes: &mut &'a [u8], size: Option<usize>) -> Result<&'a [u8]> {
+    if let Some(size) = size {
+        return take(bytes, size);
+    }
+    let length = long(bytes)?;
+    let fitting = usize::try_from(length).ok().filter(|length| *length <= MAX_MESSAGE_BYTES);
+    take(bytes, fitting.ok_or_else(|| CodecError::new(format_args!("no message holds the length {length}")))?)
+}
+
+/// Reads the position of a symbol or branch.
+pub(super) fn chosen<'a, T>(bytes: &mut &[u8], among: &'a [T], what: &str) -> Result<&'a T> {
+    let index = long(bytes)?;
+    let found = usize::try_from(index).ok().and_then(|index| among.get(index));
+    found.ok_or_else(|| CodecError::new(format_args!("there is no {what} with the index {index}")))
+}
+
+/// The items of an array or map, which come in blocks.
+#[derive(Default)]
+pub(super) struct Blocks {
+    left: u64,
+}
+
+impl Blocks {
+    pub(super) fn has_next(&mut self, bytes: &mut &[u8]) -> Result<bool> {
+        if self.left == 0 {
+            let count = long(bytes)?;
+            // A negative count is followed by the bytes of the block.
+            if count < 0 {
+                long(bytes)?;
+            }
+            self.left = count.unsigned_abs();
+        }
+        let has_next = self.left > 0;
+        self.left -= u64::from(has_next);
+        Ok(has_next)
+    }
+}
+
+/// Takes a value off `bytes`.
+pub(super) fn skip(plan: &Plan, of: TypeId, bytes: &mut &[u8], tally: &mut Tally, depth: usize) -> Result<()> {
+    let shape = &plan.types[of].shape;
+    if !matches!(shape, Shape::Union(_)) {
+        tally.count(0, depth)?;
+    }
+    match shape {
+        Shape::Null => Ok(()),
+        Shape::Boolean => array::<1>(bytes).map(drop),
+        Shape::Int(_) | Shape::Long(_) | Shape::Enum(_) => varint(bytes).map(drop),
+        Shape::Float => array::<4>(bytes).map(drop),
+        Shape::Double => array::<8>(bytes).map(drop),
+        Shape::String => sized(bytes, None).map(drop),
+        Shape::Bytes(size, _) => sized(bytes, *size).map(drop),
+        Shape::Union(union) => skip(plan, *chosen(bytes, &union.branches, "branch")?, bytes, tally, depth),
+        Shape::Record(record) => {
+            record.fields.iter().try_for_each(|field| skip(plan, field.of, bytes, tally, depth + 1))
+        }
+        Shape::Array(item) | Shape::Map(item) => {
+            let mut blocks = Blocks::default();
+            while blocks.has_next(bytes)? {
+                if matches!(shape, Shape::Map(_)) {
+                    sized(bytes, None)?;
+                }
+                skip(plan, *item, bytes, tally, depth + 1)?;
+            }
+            Ok(())
+        }
+    }
+}
+
+pub(super) fn put_long(out: &mut Vec<u8>, number: i64) {
+    put_varint(out, zigzag(number));
+}
+
+/// Writes a length, a count or a position.
+pub(super) fn put_size(out: &mut Vec<u8>, size: usize) {
+    put_varint(out, 2 * size as u64);
+}
+
+pub(super) fn put_sized(out: &mut Vec<u8>, bytes: &[u8]) {
+    put_size(out, bytes.len());
+    out.extend_from_slice(bytes);
+}

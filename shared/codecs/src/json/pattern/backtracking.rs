@@ -1,0 +1,28 @@
+//! Patterns with look-around or back references, which are searched as Java does it.
+
+use crate::json::metered::{give_up, step};
+use registrar_java_regex::Pattern;
+
+/// Most steps of one search. Each may leave a way to go back to, which takes memory.
+const MAX_SEARCH_STEPS: usize = 1_000_000;
+/// A step of the search counts as so many bytes of text.
+const BYTES_PER_STEP: usize = 16;
+
+pub(in crate::json) struct Backtracking(Pattern);
+
+impl Backtracking {
+    /// `None` if the pattern is invalid.
+    pub(super) fn new(text: &str) -> Option<Self> {
+        Pattern::compile(text).ok().map(Self)
+    }
+
+    /// A search that is cut short has no verdict, so it ends the check.
+    pub(in crate::json) fn is_in(&self, text: &str) -> bool {
+        let search = self.0.search_within(text, MAX_SEARCH_STEPS);
+        if search.steps >= MAX_SEARCH_STEPS {
+            give_up();
+        }
+        step(4 * text.len() + search.steps * BYTES_PER_STEP);
+        search.found
+    }
+}

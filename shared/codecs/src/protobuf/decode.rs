@@ -1,0 +1,296 @@
+//! From Protobuf's bytes straight to its JSON mapping.
+
+use super::plan::{Count, Field, Integer, Kind, Message, MessageId, Plan, Special};
+use super::well_known;
+use super::wire::{self, SIZED, START_GROUP, Written};
+use crate::binary::{unzigzag, utf8};
+use crate::error::{CodecError, Result};
+use crate::limits::Tally;
+use crate::text::print;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use std::collections::HashMap;
+
+/// The position of a field in its message, and one value of it.
+type Found<'b> = (usize, Written<'b>);
+
+pub(super) struct Decoder<'a> {
+    pub(super) plan: &'a Plan,
+    pub(super) prints_zeros: bool,
+    pub(super) out: &'a mut Vec<u8>,
+    pub(super) tally: Tally,
+    pub(super) unknown_fields: usize,
+}
+
+impl Decoder<'_> {
+    pub(super) fn message(&mut self, id: MessageId, bytes: &[u8], depth: usize) -> Result<()> {
+        self.tally.count(bytes.len(), depth)?;
+        let message = &self.plan.messages[id];
+        let found = self.scan(message, bytes, depth)?;
+        let Some(special) = message.special else {
+            self.out.push(b'{');
+            return self.members(message, &found, depth + 1);
+        };
+        match special {
+            Special::Any => self.any(utf8(last(&found, 0).bytes)?, last(&found, 1).bytes, depth + 1),
+            Special::Timestamp => self.seconds(message, &found, well_known::print_timestamp),
+            Special::Duration => self.seconds(message, &found, well_known::print_duration),
+            Special::FieldMask => self.mask(&found),
+            Special::Transparent => self.field(&message.fields[0], &found, depth + 1),
+            Special::Value => match found.last() {
+                Some((1, number)) if !f64::from_bits(number.bits).is_finite() => {
+                    Err(CodecError::new("a google.protobuf.Value is not finite, which its JSON cannot say"))
+                }
+                kind => self.field(&message.fields[kind.map_or(0, |(at, _)| *at)], &found, depth),
+            },
+        }
+    }
+
+    /// Returns the values that count, in the order of their fields. Packed lists are taken apart.
+    fn scan<'b>(&mut self, message: &Message, mut bytes: &'b [u8], depth: usize) -> Result<Vec<Found<'b>>> {
+        let (mut found, mut in_oneofs) = (Vec::new(), 0_usize);
+        while !bytes.is_empty() {
+            let written = wire::next(&mut bytes, depth)?;
+            let Some(at) = message.position(written.number) else {
+                self.unknown_fields += 1;
+                self.tally.add(1)?;
+                continue;
+            };
+            let field = &message.fields[at];
+            let expected = field.kind.wire_type();
+            in_oneofs += usize::from(field.oneof.is_some());
+            // Versions that were stored from descriptors do not say which messages are groups, so both forms are read.
+            if written.wire_type == expected
+                || (written.wire_type == START_GROUP && matches!(field.kind, Kind::Message(_)))
+            {
+                self.keep(message, (at, written), &mut found)?;
+            } else if written.wire_type == SIZED && field.is_repeated() {
+                let mut items = written.bytes;
+                while !items.is_empty() {
+                    let item = wire::content(&mut items, written.number, expected, depth);
+                    self.keep(message, (at, item.map_err(|error| error.within(&field.name))?), &mut found)?;
+                }
+            } else {
+                let problem =
+                    format!("the wire type is {}, not {expected}; is it of another schema?", written.wire_type);
+                return Err(CodecError::new(problem).within(&field.name));
+            }
+        }
+        if in_oneofs > 1 {
+            drop_replaced(message, &mut found);
+        }
+        if !found.is_sorted_by_key(|(at, _)| *at) {
+            found.sort_by_key(|(at, _)| *at);
+        }
+        Ok(found)
+    }
+
+    fn keep<'b>(&mut self, message: &Message, one: Found<'b>, found: &mut Vec<Found<'b>>) -> Result<()> {
+        if !message.is_map_entry && self.is_unknown_number(message.fields[one.0].kind, one.1) {
+            self.unknown_fields += 1;
+        } else {
+            found.push(one);
+        }
+        self.tally.add(1)
+    }
+
+    fn is_unknown_number(&self, kind: Kind, written: Written<'_>) -> bool {
+        let Kind::Enum(id) = kind else { return false };
+        let known = &self.plan.enums[id];
+        known.is_closed && !int32(written.bits).is_some_and(|number| known.names.contains_key(&number))
+    }
+
+    /// Writes the members of an object that is begun, and ends it.
+    fn members(&mut self, message: &Message, found: &[Found<'_>], depth: usize) -> Result<()> {
+        self.tally.text(message.required.len())?;
+        if let Some(missing) =
+            message.required.iter().find(|at| found.binary_search_by_key(*at, |(at, _)| *at).is_err())
+        {
+            return Err(CodecError::new("a required field is missing").within(&message.fields[*missing].name));
+        }
+        let mut next = 0;
+        for values in found.chunk_by(|one, other| one.0 == other.0) {
+            let (at, written) = values[values.len() - 1];
+            self.zeros(&message.fields[next..at], depth)?;
+            next = at + 1;
+            let field = &message.fields[at];
+            if self.prints_zeros || field.count != Count::Implicit || written.bits != 0 || !written.bytes.is_empty() {
+                self.member(field, values, depth)?;
+            }
+        }
+        self.zeros(&message.fields[next..], depth)?;
+        print::close(self.out, b'}');
+        Ok(())
+    }
+
+    fn zeros(&mut self, absent: &[Field], depth: usize) -> Result<()> {
+        if !self.prints_zeros {
+            return Ok(());
+        }
+        self.tally.add(absent.len())?;
+        let has_zero =
+            |field: &&Field| field.count == Count::Implicit || (field.is_repeated() && !field.name.starts_with('['));
+        absent.iter().filter(has_zero).try_for_each(|field| self.member(field, &[], depth))
+    }
+
+    fn member(&mut self, field: &Field, values: &[Found<'_>], depth: usize) -> Result<()> {
+        self.tally.text(field.name.len())?;
+        self.out.extend_from_slice(&field.label);
+        self.field(field, values, depth).map_err(|error| error.within(&field.name))?;
+        self.out.push(b',');
+        Ok(())
+    }
+
+    /// Writes a field from all its values; its zero if there are none.
+    fn field(&mut self, field: &Field, values: &[Found<'_>], depth: usize) -> Result<()> {
+        match (field.count, field.kind, values) {
+            (Count::Map(entry), ..) => self.map(&self.plan.messages[entry], values, depth),
+            (Count::List | Count::PackedList, ..) => {
+                self.out.push(b'[');
+                for (index, (_, item)) in values.iter().enumerate() {
+                    self.single(field.kind, *item, depth).map_err(|error| error.within(&index.to_string()))?;
+                    self.out.push(b',');
+                }
+                print::close(self.out, b']');
+                Ok(())
+            }
+            // The parts of a message that comes more than once are merged.
+            (_, Kind::Message(id), [_, _, ..]) => {
+                self.message(id, &values.iter().flat_map(|(_, part)| part.bytes).copied().collect::<Vec<_>>(), depth)
+            }
+            _ => self.single(field.kind, values.last().map(|(_, written)| *written).unwrap_or_default(), depth),
+        }
+    }
+
+    fn map(&mut self, entry: &Message, entries: &[Found<'_>], depth: usize) -> Result<()> {
+        let (key_kind, value_field, mut members) = (entry.fields[0].kind, &entry.fields[1], Vec::new());
+        self.out.push(b'{');
+        for (_, written) in entries {
+            let found = self.scan(entry, written.bytes, depth)?;
+            let (key, values) = (last(&found, 0), &found[found.partition_point(|(at, _)| *at == 0)..]);
+            if values.last().is_some_and(|(_, value)| self.is_unknown_number(value_field.kind, *value)) {
+                self.unknown_fields += 1;
+                continue;
+            }
+            let number = if let Kind::Integer(of) = key_kind { integer(of, key.bits)? } else { (key.bits != 0).into() };
+            let start = self.out.len();
+            match key_kind {
+                Kind::String => print::string(self.out, utf8(key.bytes)?),
+                Kind::Bool => print::string(self.out, if number == 0 { "false" } else { "true" }),
+                _ => print::string(self.out, &number.to_string()),
+            }
+            self.out.push(b':');
+            self.field(value_field, values, depth)?;
+            self.out.push(b',');
+            members.push(((number, key.bytes), start..self.out.len()));
+        }
+        print::sort_members(self.out, members);
+        print::close(self.out, b'}');
+        Ok(())
+    }
+
+    fn single(&mut self, kind: Kind, Written { bits, bytes, .. }: Written<'_>, depth: usize) -> Result<()> {
+        match kind {
+            Kind::Message(id) => return self.message(id, bytes, depth),
+            Kind::Double => print::floating(self.out, f64::from_bits(bits))?,
+            Kind::Float => print::floating(self.out, f32::from_bits(bits.try_into().map_err(CodecError::new)?))?,
+            Kind::Bool => print::boolean(self.out, bits != 0),
+            Kind::String => print::string(self.out, utf8(bytes)?),
+            Kind::Bytes => print::string(self.out, &STANDARD.encode(bytes)),
+            Kind::Integer(of) => {
+                // Readers of JSON round numbers of 64 bits, so the mapping has them as strings.
+                let (number, quote) = (integer(of, bits)?, of.has_64_bits.then_some(b'"'));
+                self.out.extend(quote.into_iter().chain((number < 0).then_some(b'-')));
+                print::unsigned(self.out, number.unsigned_abs().try_into().map_err(CodecError::new)?);
+                self.out.extend(quote);
+            }
+            Kind::Enum(id) => {
+                let (known, number) = (&self.plan.enums[id], int32(bits).ok_or_else(|| too_large(bits, "an enum"))?);
+                match known.names.get(&number) {
+                    Some(_) if known.is_null() => self.out.extend_from_slice(b"null"),
+                    Some(name) => self.tally.text(name.len()).map(|()| print::string(self.out, name))?,
+                    None => print::signed(self.out, number.into()),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// A type that the schema lacks keeps its bytes, in base64.
+    fn any(&mut self, url: &str, bytes: &[u8], depth: usize) -> Result<()> {
+        if url.is_empty() && bytes.is_empty() {
+            self.out.extend_from_slice(b"{}");
+            return Ok(());
+        }
+        self.out.extend_from_slice(br#"{"@type":"#);
+        print::string(self.out, url);
+        self.out.push(b',');
+        let packed = self.plan.packed(url);
+        if let Some(message) = packed.map(|id| &self.plan.messages[id]).filter(|message| message.special.is_none()) {
+            self.tally.count(bytes.len(), depth)?;
+            let found = self.scan(message, bytes, depth)?;
+            return self.members(message, &found, depth);
+        }
+        self.out.extend_from_slice(br#""value":"#);
+        self.single(packed.map_or(Kind::Bytes, Kind::Message), Written { bytes, ..Written::default() }, depth)?;
+        self.out.push(b'}');
+        Ok(())
+    }
+
+    fn seconds(&mut self, of: &Message, found: &[Found<'_>], text: fn(i128, i128) -> Option<String>) -> Result<()> {
+        let seconds = last(found, 0).bits.cast_signed().into();
+        let nanos = integer(Integer::named("int32"), last(found, 1).bits)?;
+        let invalid = || CodecError::new(format_args!("{seconds} seconds and {nanos} nanoseconds are no {}", of.name));
+        print::string(self.out, &text(seconds, nanos).ok_or_else(invalid)?);
+        Ok(())
+    }
+
+    fn mask(&mut self, found: &[Found<'_>]) -> Result<()> {
+        let path = |(_, written): &Found<'_>| {
+            let path = utf8(written.bytes)?;
+            well_known::print_path(path)
+                .ok_or_else(|| CodecError::new(format_args!("the path {path:?} has no JSON form")))
+        };
+        print::string(self.out, &found.iter().map(path).collect::<Result<Vec<_>>>()?.join(","));
+        Ok(())
+    }
+}
+
+/// Returns the last value of the field at a position, or zero.
+fn last<'b>(found: &[Found<'b>], position: usize) -> Written<'b> {
+    found.iter().rfind(|(at, _)| *at == position).map(|(_, written)| *written).unwrap_or_default()
+}
+
+/// Drops each value of a oneof that another field of it follows.
+fn drop_replaced(message: &Message, found: &mut Vec<Found<'_>>) {
+    let mut kept = HashMap::new();
+    found.reverse();
+    found.retain(|(at, _)| {
+        message.fields[*at].oneof.is_none_or(|oneof| {
+            let last = kept.entry(oneof).or_insert(Some(*at));
+            *last = last.filter(|last| last == at);
+            last.is_some()
+        })
+    });
+    found.reverse();
+}
+
+/// Some writers do not extend the sign of a negative number.
+fn int32(bits: u64) -> Option<i32> {
+    u32::try_from(bits).map(u32::cast_signed).ok().or_else(|| bits.cast_signed().try_into().ok())
+}
+
+/// Other libraries drop the bits that a type has no room for. That changes the value, so it is refused.
+fn integer(of: Integer, bits: u64) -> Result<i128> {
+    let number = match of {
+        Integer { is_zigzag: true, .. } => unzigzag(bits).into(),
+        Integer { is_signed: false, .. } => bits.into(),
+        Integer { has_64_bits: false, .. } => int32(bits).map_or(i128::MAX, i128::from),
+        _ => bits.cast_signed().into(),
+    };
+    if of.holds(number) { Ok(number) } else { Err(too_large(bits, of.name)) }
+}
+
+fn too_large(bits: u64, name: &str) -> CodecError {
+    CodecError::new(format_args!("the bits {bits:#x} are too many for {name}"))
+}

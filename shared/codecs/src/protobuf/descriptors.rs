@@ -1,0 +1,290 @@
+//! From the descriptors of files to a plan. The numbers are those of `descriptor.proto`.
+
+use super::plan::{Count, Enum, Field, Integer, Kind, Message, MessageId, Plan, Special};
+use super::wire::{Fields, MAX_NUMBER, SIZED};
+use crate::error::{CodecError, Result};
+use crate::text::print;
+use std::collections::HashMap;
+
+/// Most bytes of the full names that are made, or tried while a name is resolved.
+const MAX_NAME_WORK: usize = 64 << 20;
+const TYPE_GROUP: u64 = 10;
+const CLOSED: u64 = 2;
+
+/// A file, as far as message indexes need it.
+pub(super) struct File {
+    pub(super) name: String,
+    pub(super) package: String,
+    pub(super) messages: Vec<MessageId>,
+    pub(super) public_imports: Vec<String>,
+}
+
+/// What an element inherits from those around it.
+#[derive(Clone, Copy)]
+struct Inherited {
+    is_proto3: bool,
+    has_closed_enums: bool,
+}
+
+impl Inherited {
+    /// Applies the `features`, which have this number in `options`.
+    fn with(self, options: &Fields<'_>, features: u64) -> Result<Self> {
+        let enum_type = options.message(features)?.number(2);
+        Ok(Self { has_closed_enums: enum_type.map_or(self.has_closed_enums, |value| value == CLOSED), ..self })
+    }
+}
+
+/// Fields that wait until all types are known. Without an `owner` they are extensions.
+struct Waiting<'a> {
+    owner: Option<MessageId>,
+    scope: String,
+    fields: Vec<Fields<'a>>,
+    is_proto3: bool,
+}
+
+#[derive(Default)]
+struct Reader<'a> {
+    plan: Plan,
+    waiting: Vec<Waiting<'a>>,
+    name_work: usize,
+}
+
+pub(super) fn read(descriptors: &[Vec<u8>]) -> Result<(Plan, Vec<File>)> {
+    let mut reader = Reader::default();
+    let files = descriptors.iter().map(|bytes| reader.file(&Fields::read(bytes)?)).collect::<Result<_>>()?;
+    for waiting in std::mem::take(&mut reader.waiting) {
+        waiting.fields.iter().try_for_each(|field| reader.add_field(&waiting, field))?;
+    }
+    let mut plan = reader.plan;
+    plan.messages.iter_mut().try_for_each(index)?;
+    for id in 0..plan.messages.len() {
+        plan.messages[id].special = special(&plan, &plan.messages[id]);
+    }
+    Ok((plan, files))
+}
+
+impl<'a> Reader<'a> {
+    fn file(&mut self, file: &Fields<'a>) -> Result<File> {
+        let (package, syntax) = (file.text(2).unwrap_or_default(), file.text(12));
+        // A text without a syntax line may come from an edition, whose enums are open. Printing their numbers loses nothing.
+        let inherited = Inherited { is_proto3: syntax == Some("proto3"), has_closed_enums: syntax == Some("proto2") };
+        let messages = self.types(file, [4, 5, 7], package, inherited.with(&file.message(8)?, 50)?)?;
+        let imports: Vec<_> = file.all(3).map(|path| path.bytes).collect();
+        let public = file.all(10).filter_map(|index| imports.get(usize::try_from(index.bits).ok()?));
+        let public_imports = public.map(|path| String::from_utf8_lossy(path).into_owned()).collect();
+        Ok(File {
+            name: file.text(1).unwrap_or_default().to_owned(),
+            package: package.to_owned(),
+            messages,
+            public_imports,
+        })
+    }
+
+    fn full_name(&mut self, scope: &str, name: &str) -> Result<String> {
+        self.name_work += scope.len() + name.len();
+        if self.name_work > MAX_NAME_WORK {
+            return Err(CodecError::of_schema(format_args!("its full names need more than {MAX_NAME_WORK} bytes")));
+        }
+        Ok(if scope.is_empty() { name.to_owned() } else { format!("{scope}.{name}") })
+    }
+
+    /// Reads the messages, enums and extensions of a file or message, which have these numbers in it.
+    fn types(
+        &mut self,
+        owner: &Fields<'a>,
+        numbers: [u64; 3],
+        scope: &str,
+        inherited: Inherited,
+    ) -> Result<Vec<MessageId>> {
+        let [messages, enums, extensions] = numbers.map(|number| owner.messages(number));
+        enums?.iter().try_for_each(|one| self.enumeration(one, scope, inherited))?;
+        self.waiting.push(Waiting {
+            owner: None,
+            scope: scope.to_owned(),
+            fields: extensions?,
+            is_proto3: inherited.is_proto3,
+        });
+        messages?.iter().map(|message| self.message(message, scope, inherited)).collect()
+    }
+
+    fn message(&mut self, message: &Fields<'a>, scope: &str, inherited: Inherited) -> Result<MessageId> {
+        let (id, options) = (self.plan.messages.len(), message.message(7)?);
+        let name = self.full_name(scope, message.text(1).unwrap_or_default())?;
+        let is_map_entry = options.number(7) == Some(1);
+        self.plan.types.entry(name.clone()).or_insert(Kind::Message(id));
+        self.plan.messages.push(Message { name: name.clone(), is_map_entry, ..Message::default() });
+        self.plan.messages[id].nested = self.types(message, [3, 4, 6], &name, inherited.with(&options, 12)?)?;
+        self.waiting.push(Waiting {
+            owner: Some(id),
+            scope: name,
+            fields: message.messages(2)?,
+            is_proto3: inherited.is_proto3,
+        });
+        Ok(id)
+    }
+
+    #[expect(clippy::cast_possible_truncation, reason = "an int32 is written with its sign extended")]
+    fn enumeration(&mut self, one: &Fields<'a>, scope: &str, inherited: Inherited) -> Result<()> {
+        let name = self.full_name(scope, one.text(1).unwrap_or_default())?;
+        let constant =
+            |value: &Fields<'_>| (value.text(1).unwrap_or_default().to_owned(), value.number(2).unwrap_or(0) as i32);
+        let constants: Vec<_> = one.messages(2)?.iter().map(constant).collect();
+        let first =
+            constants.first().ok_or_else(|| CodecError::of_schema(format_args!("{name} has no value")))?.0.clone();
+        let names = constants.iter().rev().map(|(name, number)| (*number, name.clone())).collect();
+        let is_closed = inherited.with(&one.message(3)?, 7)?.has_closed_enums;
+        self.plan.types.entry(name.clone()).or_insert(Kind::Enum(self.plan.enums.len()));
+        self.plan.enums.push(Enum { name, first, names, numbers: constants.into_iter().collect(), is_closed });
+        Ok(())
+    }
+
+    /// Finds a type from the innermost scope outwards.
+    fn resolve(&mut self, scope: &str, name: &str) -> Result<Kind> {
+        let (mut scope, relative) = name.strip_prefix('.').map_or((scope, name), |full| ("", full));
+        loop {
+            let candidate = self.full_name(scope, relative)?;
+            if let Some(kind) = self.plan.types.get(&candidate) {
+                return Ok(*kind);
+            }
+            if scope.is_empty() {
+                return Err(CodecError::of_schema(format_args!("the type {name} is not defined")));
+            }
+            scope = scope.rsplit_once('.').map_or("", |(outer, _)| outer);
+        }
+    }
+
+    fn add_field(&mut self, place: &Waiting<'_>, field: &Fields<'_>) -> Result<()> {
+        let kind = match field.number(5).and_then(scalar) {
+            Some(scalar) => scalar,
+            None => self.resolve(&place.scope, field.text(6).unwrap_or_default())?,
+        };
+        let written = field.text(1).unwrap_or_default();
+        let (owner, name, json_name) = if let Some(owner) = place.owner {
+            (owner, written.to_owned(), field.text(10).map_or_else(|| camel_case(written), str::to_owned))
+        } else {
+            // Options extend messages that a file need not import here, and no record can hold those.
+            let Ok(Kind::Message(owner)) = self.resolve(&place.scope, field.text(2).unwrap_or_default()) else {
+                return Ok(());
+            };
+            let name = format!("[{}]", self.full_name(&place.scope, written)?);
+            (owner, name.clone(), name)
+        };
+        let (oneof, is_packed) =
+            (field.number(9), field.message(8)?.number(2).map_or(place.is_proto3, |flag| flag == 1));
+        let is_plain = place.is_proto3 && place.owner.is_some() && oneof.is_none();
+        let count = match (field.number(4), kind) {
+            (Some(3), Kind::Message(entry)) if self.plan.messages[entry].is_map_entry => Count::Map(entry),
+            (Some(3), _) if is_packed && kind.wire_type() != SIZED => Count::PackedList,
+            (Some(3), _) => Count::List,
+            (Some(2), _) => Count::Required,
+            _ if is_plain && !matches!(kind, Kind::Message(_)) => Count::Implicit,
+            _ => Count::Optional,
+        };
+        let (number, is_group) = (field.number(3).unwrap_or(0), field.number(5) == Some(TYPE_GROUP));
+        let (label, default) = (print::label(&name), field.text(7).map(str::to_owned));
+        self.plan.messages[owner].fields.push(Field {
+            name,
+            json_name,
+            label,
+            number,
+            kind,
+            count,
+            is_group,
+            oneof,
+            default,
+        });
+        Ok(())
+    }
+}
+
+fn scalar(number: u64) -> Option<Kind> {
+    let integer = |name| Kind::Integer(Integer::named(name));
+    Some(match number {
+        1 => Kind::Double,
+        2 => Kind::Float,
+        3 => integer("int64"),
+        4 => integer("uint64"),
+        5 => integer("int32"),
+        6 => integer("fixed64"),
+        7 => integer("fixed32"),
+        8 => Kind::Bool,
+        9 => Kind::String,
+        12 => Kind::Bytes,
+        13 => integer("uint32"),
+        15 => integer("sfixed32"),
+        16 => integer("sfixed64"),
+        17 => integer("sint32"),
+        18 => integer("sint64"),
+        _ => return None,
+    })
+}
+
+pub(super) fn camel_case(name: &str) -> String {
+    let mut words = name.split('_');
+    let mut camel = words.next().unwrap_or_default().to_owned();
+    for word in words {
+        let mut letters = word.chars();
+        camel.extend(letters.next().map(|first| first.to_ascii_uppercase()));
+        camel.extend(letters);
+    }
+    camel
+}
+
+/// Sorts and checks the fields of a message, and lists their names.
+fn index(message: &mut Message) -> Result<()> {
+    let refuse = |problem: String| Err(CodecError::of_schema(format_args!("{} {problem}", message.name)));
+    message.fields.sort_by_key(|field| field.number);
+    let mut positions = HashMap::new();
+    for (at, field) in message.fields.iter().enumerate() {
+        if !(1..=MAX_NUMBER).contains(&field.number) {
+            return refuse(format!("has no valid number for {}", field.name));
+        }
+        if at > 0 && message.fields[at - 1].number == field.number {
+            return refuse(format!("has two fields with the number {}", field.number));
+        }
+        if positions.insert(field.name.clone(), at).is_some() {
+            return refuse(format!("has two fields named {}", field.name));
+        }
+    }
+    let is_key = |key: &Field| matches!(key.kind, Kind::Integer(_) | Kind::Bool | Kind::String);
+    let is_entry =
+        matches!(&message.fields[..], [key, value] if is_key(key) && value.number == 2 && !value.is_repeated());
+    if message.is_map_entry && !is_entry {
+        return refuse("is no valid entry of a map".to_owned());
+    }
+    for (at, field) in message.fields.iter().enumerate() {
+        positions.entry(field.json_name.clone()).or_insert(at);
+        message.required.extend((field.count == Count::Required).then_some(at));
+    }
+    message.positions = positions;
+    Ok(())
+}
+
+/// A schema may define other fields under a well-known name. Such a message has the usual form.
+fn special(plan: &Plan, message: &Message) -> Option<Special> {
+    let name = message.name.strip_prefix("google.protobuf.")?;
+    let is = |kind: Kind, name: &str| plan.types.get(&format!("google.protobuf.{name}")) == Some(&kind);
+    let kinds: Vec<_> = message
+        .fields
+        .iter()
+        .zip(1..)
+        .map(|(field, at)| (field.number == at).then_some(field.kind))
+        .collect::<Option<_>>()?;
+    let is_repeated = message.fields.iter().any(Field::is_repeated);
+    Some(match (name, &kinds[..], is_repeated) {
+        ("Any", [Kind::String, Kind::Bytes], false) => Special::Any,
+        ("Timestamp", [Kind::Integer(_), Kind::Integer(_)], false) => Special::Timestamp,
+        ("Duration", [Kind::Integer(_), Kind::Integer(_)], false) => Special::Duration,
+        ("FieldMask", [Kind::String], true) => Special::FieldMask,
+        ("Value", [Kind::Enum(_), Kind::Double, Kind::String, Kind::Bool, object, list], false)
+            if is(*object, "Struct") && is(*list, "ListValue") =>
+        {
+            Special::Value
+        }
+        ("Struct" | "ListValue", [Kind::Message(_)], true) => Special::Transparent,
+        (_, [kind], false) if name.ends_with("Value") && !matches!(kind, Kind::Message(_) | Kind::Enum(_)) => {
+            Special::Transparent
+        }
+        _ => return None,
+    })
+}

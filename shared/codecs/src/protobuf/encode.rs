@@ -1,0 +1,283 @@
+//! From Protobuf's JSON mapping straight to its bytes, with fields and map keys in order.
+
+use super::plan::{Count, Field, Integer, Kind, Message, MessageId, Plan, Special};
+use super::well_known;
+use super::wire::{END_GROUP, FIXED32, FIXED64, SIZED, START_GROUP, VARINT, insert_length, put_key, put_sized};
+use crate::binary::{put_varint, zigzag};
+use crate::error::{CodecError, Result};
+use crate::limits::Tally;
+use crate::text::{Digits, Json, Member, finite, nearest};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD_NO_PAD;
+
+/// The depth of its value has been checked.
+pub(super) struct Encoder<'a> {
+    pub(super) plan: &'a Plan,
+    pub(super) out: Vec<u8>,
+    pub(super) tally: Tally,
+}
+
+impl Encoder<'_> {
+    pub(super) fn message(&mut self, id: MessageId, value: &Json<'_>) -> Result<()> {
+        let message = &self.plan.messages[id];
+        let unfit = || value.is_not(&message.name);
+        match (message.special, value) {
+            (None, Json::Object(members)) => self.members(message, members.iter()),
+            (Some(Special::Any), Json::Object(members)) => self.any(members),
+            (Some(Special::Timestamp), Json::String(text)) => {
+                well_known::parse_timestamp(text).map(|parts| self.seconds(parts)).ok_or_else(unfit)
+            }
+            (Some(Special::Duration), Json::String(text)) => {
+                well_known::parse_duration(text).map(|parts| self.seconds(parts)).ok_or_else(unfit)
+            }
+            (Some(Special::FieldMask), Json::String(text)) => {
+                text.split(',').filter(|_| !text.is_empty()).try_for_each(|path| {
+                    put_key(&mut self.out, 1, SIZED);
+                    well_known::parse_path(path).map(|path| put_sized(&mut self.out, path.as_bytes())).ok_or_else(unfit)
+                })
+            }
+            (Some(Special::Transparent), _) => self.field(&message.fields[0], value),
+            (Some(Special::Value), _) => {
+                let at = match value {
+                    Json::Null => 0,
+                    Json::Number(_) => 1,
+                    Json::String(_) => 2,
+                    Json::Bool(_) => 3,
+                    Json::Object(_) => 4,
+                    Json::Array(_) => 5,
+                };
+                self.keyed(&message.fields[at], value).map(drop)
+            }
+            _ => Err(unfit()),
+        }
+    }
+
+    fn members<'m, 't: 'm>(&mut self, message: &Message, members: impl Iterator<Item = &'m Member<'t>>) -> Result<()> {
+        let (mut given, mut oneofs) = (Vec::new(), Vec::new());
+        for (name, value) in members {
+            let is_next = message.fields.get(given.len()).is_some_and(|field| field.name == *name);
+            let at = if is_next { Some(given.len()) } else { message.positions.get(&**name).copied() };
+            let at =
+                at.ok_or_else(|| CodecError::new(format_args!("{} has no such field", message.name)).within(name))?;
+            if !value.is_null() || self.takes_null(&message.fields[at]) {
+                given.push((at, name, value));
+                oneofs.extend(message.fields[at].oneof.map(|oneof| (oneof, name)));
+            }
+        }
+        given.sort_by_key(|(at, ..)| *at);
+        oneofs.sort_unstable();
+        let twice = given.windows(2).find(|pair| pair[0].0 == pair[1].0).map(|pair| (pair[0].1, pair[1].1));
+        let rivals = || oneofs.windows(2).find(|pair| pair[0].0 == pair[1].0).map(|pair| (pair[0].1, pair[1].1));
+        if let Some((one, other)) = twice.or_else(rivals) {
+            return Err(CodecError::new(format_args!("only one of {one} and {other} can be set")));
+        }
+        self.tally.text(message.required.len())?;
+        if let Some(missing) =
+            message.required.iter().find(|at| given.binary_search_by_key(*at, |(at, ..)| *at).is_err())
+        {
+            return Err(CodecError::new("a required field is missing").within(&message.fields[*missing].name));
+        }
+        given.iter().try_for_each(|(at, name, value)| {
+            self.field(&message.fields[*at], value).map_err(|error| error.within(name))
+        })
+    }
+
+    /// For any other field, `null` means that it is not set.
+    fn takes_null(&self, field: &Field) -> bool {
+        match field.kind {
+            _ if field.is_repeated() => false,
+            Kind::Message(id) => self.plan.messages[id].special == Some(Special::Value),
+            Kind::Enum(id) => self.plan.enums[id].is_null(),
+            _ => false,
+        }
+    }
+
+    fn field(&mut self, field: &Field, value: &Json<'_>) -> Result<()> {
+        let start = self.out.len();
+        match (field.count, value) {
+            (Count::Map(entry), Json::Object(members)) => {
+                self.map(field.number, &self.plan.messages[entry], members)?;
+            }
+            (Count::Map(_), _) => return Err(value.is_not("an object")),
+            (Count::List | Count::PackedList, Json::Array(items)) => self.list(field, items)?,
+            (Count::List | Count::PackedList, _) => return Err(value.is_not("an array")),
+            _ => {
+                let content = self.keyed(field, value)?;
+                if field.count == Count::Implicit && self.out[content..].iter().all(|byte| *byte == 0) {
+                    self.out.truncate(start);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn list(&mut self, field: &Field, items: &[Json<'_>]) -> Result<()> {
+        let is_packed = field.count == Count::PackedList && !items.is_empty();
+        if is_packed {
+            put_key(&mut self.out, field.number, SIZED);
+        }
+        let start = self.out.len();
+        for (index, item) in items.iter().enumerate() {
+            let written = if is_packed { self.single(field.kind, item) } else { self.keyed(field, item).map(drop) };
+            written.map_err(|error| error.within(&index.to_string()))?;
+        }
+        if is_packed {
+            insert_length(&mut self.out, start);
+        }
+        Ok(())
+    }
+
+    fn map(&mut self, number: u64, entry: &Message, members: &[Member<'_>]) -> Result<()> {
+        let mut entries = Vec::with_capacity(members.len());
+        for (name, value) in members {
+            let key = match (entry.fields[0].kind, &**name) {
+                (Kind::Bool, "true" | "false") => Json::Bool(name == "true"),
+                _ => Json::String((&**name).into()),
+            };
+            let order = match entry.fields[0].kind {
+                Kind::Integer(of) => (whole(of, &key).ok_or_else(|| key.is_not(of.name))?, ""),
+                _ => (0, &**name),
+            };
+            entries.push((order, name, key, value));
+        }
+        entries.sort_by_key(|(order, ..)| *order);
+        if let Some(pair) = entries.windows(2).find(|pair| pair[0].0 == pair[1].0) {
+            return Err(CodecError::new(format_args!("{} and {} are the same key", pair[0].1, pair[1].1)));
+        }
+        for (_, name, key, value) in entries {
+            put_key(&mut self.out, number, SIZED);
+            let start = self.out.len();
+            let written = self.keyed(&entry.fields[0], &key).and_then(|_| self.keyed(&entry.fields[1], value));
+            written.map_err(|error| error.within(name))?;
+            insert_length(&mut self.out, start);
+        }
+        Ok(())
+    }
+
+    /// Writes one value with its key, and returns where the key ends.
+    fn keyed(&mut self, field: &Field, value: &Json<'_>) -> Result<usize> {
+        put_key(&mut self.out, field.number, if field.is_group { START_GROUP } else { field.kind.wire_type() });
+        let content = self.out.len();
+        if let (Kind::Message(id), true) = (field.kind, field.is_group) {
+            self.message(id, value)?;
+            put_key(&mut self.out, field.number, END_GROUP);
+        } else {
+            self.single(field.kind, value)?;
+        }
+        Ok(content)
+    }
+
+    fn single(&mut self, kind: Kind, value: &Json<'_>) -> Result<()> {
+        if let Kind::Message(id) = kind {
+            let start = self.out.len();
+            self.message(id, value)?;
+            insert_length(&mut self.out, start);
+            return Ok(());
+        }
+        self.scalar(kind, value).ok_or_else(|| {
+            value.is_not(match kind {
+                Kind::Double => "double",
+                Kind::Float => "float",
+                Kind::Bool => "bool",
+                Kind::Bytes => "bytes in base64",
+                Kind::Integer(of) => of.name,
+                Kind::Enum(id) => &self.plan.enums[id].name,
+                _ => "string",
+            })
+        })
+    }
+
+    fn scalar(&mut self, kind: Kind, value: &Json<'_>) -> Option<()> {
+        let out = &mut self.out;
+        match (kind, value) {
+            (Kind::Double, _) => out.extend(nearest::<f64>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes()),
+            (Kind::Float, _) => out.extend(nearest::<f32>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes()),
+            (Kind::Bool, Json::Bool(flag)) => out.push(u8::from(*flag)),
+            (Kind::String, Json::String(text)) => put_sized(out, text.as_bytes()),
+            (Kind::Bytes, Json::String(text)) => {
+                let standard = text.trim_end_matches('=').replace('-', "+").replace('_', "/");
+                put_sized(out, &STANDARD_NO_PAD.decode(standard).ok()?);
+            }
+            (Kind::Integer(of), _) => {
+                let number = whole(of, value)?;
+                match of.wire_type {
+                    FIXED32 => out.extend(&number.to_le_bytes()[..4]),
+                    FIXED64 => out.extend(&number.to_le_bytes()[..8]),
+                    _ if of.is_zigzag => put_varint(out, zigzag(number.try_into().ok()?)),
+                    _ => put_varint(out, low_bits(number)),
+                }
+            }
+            (Kind::Enum(id), _) => {
+                let known = &self.plan.enums[id];
+                let named = value.as_str().and_then(|name| known.numbers.get(name).copied());
+                let named = named.or((value.is_null() && known.is_null()).then_some(0));
+                let number = named.or_else(|| whole(Integer::named("int32"), value)?.try_into().ok())?;
+                (!known.is_closed || known.names.contains_key(&number))
+                    .then(|| put_varint(out, low_bits(number.into())))?;
+            }
+            _ => return None,
+        }
+        Some(())
+    }
+
+    fn seconds(&mut self, parts: [i128; 2]) {
+        for (number, part) in (1..).zip(parts).filter(|(_, part)| *part != 0) {
+            put_key(&mut self.out, number, VARINT);
+            put_varint(&mut self.out, low_bits(part));
+        }
+    }
+
+    fn any(&mut self, members: &[Member<'_>]) -> Result<()> {
+        if members.is_empty() {
+            return Ok(());
+        }
+        let url = members.iter().find(|(name, _)| name == "@type").and_then(|(_, url)| url.as_str());
+        let url = url.ok_or_else(|| CodecError::new("an Any needs the URL of its type in \"@type\""))?;
+        if !url.is_empty() {
+            put_key(&mut self.out, 1, SIZED);
+            put_sized(&mut self.out, url.as_bytes());
+        }
+        let start = self.out.len();
+        put_key(&mut self.out, 2, SIZED);
+        let (content, packed) = (self.out.len(), self.plan.packed(url));
+        let others = || members.iter().filter(|(name, _)| name != "@type");
+        let value = others().next().filter(|(name, _)| name == "value" && members.len() == 2).map(|(_, value)| value);
+        // Go and earlier releases write `Empty` with a value.
+        let is_usual = |message: &&Message| {
+            message.special.is_none() && !(value.is_some() && message.name == "google.protobuf.Empty")
+        };
+        match (packed.map(|id| &self.plan.messages[id]).filter(is_usual), packed, value) {
+            (Some(message), ..) => self.members(message, others()).map(|()| insert_length(&mut self.out, content))?,
+            (_, Some(id), Some(value)) => {
+                self.single(Kind::Message(id), value).map_err(|error| error.within("value"))?;
+            }
+            (_, Some(_), None) => {
+                return Err(CodecError::new(format_args!("an Any of {url} has only \"@type\" and \"value\"")));
+            }
+            (_, None, value) => value.and_then(|value| self.scalar(Kind::Bytes, value)).ok_or_else(|| {
+                CodecError::new(format_args!(
+                    "the schema does not have the type of an Any: {url:?}; give its bytes in base64 as \"value\""
+                ))
+            })?,
+        }
+        if self.out[content..] == [0] {
+            self.out.truncate(start);
+        }
+        Ok(())
+    }
+}
+
+/// Reads a number or a string. It may have a fraction or an exponent if it is whole.
+fn whole(of: Integer, value: &Json<'_>) -> Option<i128> {
+    let text = match value {
+        Json::Number(number) if !number.is_rounded => &number.text,
+        Json::String(text) => text,
+        _ => return None,
+    };
+    text.parse::<i64>().map(i128::from).ok().or_else(|| Digits::parse(text)?.whole()).filter(|number| of.holds(*number))
+}
+
+#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the two's complement is meant")]
+fn low_bits(number: i128) -> u64 {
+    number as u64
+}

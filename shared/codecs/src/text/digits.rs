@@ -1,0 +1,63 @@
+//! Decimal numbers of any length.
+
+/// A number as its significant digits times a power of ten. Equal numbers are equal here.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Digits {
+    pub(crate) is_negative: bool,
+    /// Without zeros at either end, so zero has none.
+    significant: String,
+    exponent: i64,
+}
+
+/// A longer exponent counts as this one, which no type holds either.
+const LARGEST_EXPONENT: i64 = 1 << 40;
+
+impl Digits {
+    /// Reads texts such as `-12.50` and `0E-8`.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let are_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+        let (is_negative, text) = signed(text);
+        let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
+        let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+        let (is_small, exponent) = signed(exponent);
+        if whole.is_empty() || exponent.is_empty() || ![whole, fraction, exponent].into_iter().all(are_digits) {
+            return None;
+        }
+        let exponent = exponent.parse().unwrap_or(LARGEST_EXPONENT).min(LARGEST_EXPONENT);
+        let all = [whole, fraction].concat();
+        let kept = all.trim_end_matches('0');
+        let shift = i64::try_from(whole.len()).ok()? - i64::try_from(kept.len()).ok()?;
+        let significant = kept.trim_start_matches('0').to_owned();
+        if significant.is_empty() {
+            return Some(Self::default());
+        }
+        Some(Self { is_negative, significant, exponent: shift + if is_small { -exponent } else { exponent } })
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        self.significant.len()
+    }
+
+    pub(crate) fn is_whole(&self) -> bool {
+        self.exponent >= 0
+    }
+
+    /// Returns the digits of the number times ten to the `scale`; `None` if that has a fraction or more than `most` digits.
+    pub(crate) fn scaled(&self, scale: usize, most: usize) -> Option<String> {
+        if self.significant.is_empty() {
+            return Some("0".to_owned());
+        }
+        let zeros = usize::try_from(self.exponent + i64::try_from(scale).ok()?).ok()?;
+        (zeros <= most.checked_sub(self.count())?)
+            .then(|| self.significant.chars().chain(std::iter::repeat_n('0', zeros)).collect())
+    }
+
+    pub(crate) fn whole(&self) -> Option<i128> {
+        let magnitude: i128 = self.scaled(0, 38)?.parse().ok()?;
+        Some(if self.is_negative { -magnitude } else { magnitude })
+    }
+}
+
+fn signed(text: &str) -> (bool, &str) {
+    text.strip_prefix('-').map_or((false, text.strip_prefix('+').unwrap_or(text)), |rest| (true, rest))
+}

@@ -1,0 +1,34 @@
+//! The groups of proto2 as a runtime has them. Confluent's descriptors leave them out, but their data is in the messages.
+
+use super::model::{Field, File, Group, Message, Type};
+
+/// Returns the file with a nested message and a delimited field for each group.
+pub(super) fn expanded(file: &File) -> File {
+    let mut file = file.clone();
+    let mut open: Vec<&mut Type> = file.types.iter_mut().collect();
+    while let Some(one) = open.pop() {
+        let Type::Message(message) = one else { continue };
+        let types = &mut message.types;
+        message.fields.extend(message.groups.drain(..).map(|group| split(group, types)));
+        for oneof in &mut message.oneofs.items {
+            oneof.fields.extend(oneof.groups.drain(..).map(|group| split(group, types)));
+        }
+        open.extend(types);
+    }
+    file
+}
+
+fn split(Group { label, name, tag, fields }: Group, types: &mut Vec<Type>) -> Field {
+    types.push(Type::Message(Message { name: name.clone(), fields, ..Message::default() }));
+    let (default, json_name, options) = (None, None, Vec::new());
+    Field {
+        label,
+        name: name.to_ascii_lowercase(),
+        type_name: name,
+        tag,
+        default,
+        json_name,
+        options,
+        is_delimited: true,
+    }
+}

@@ -1,0 +1,145 @@
+"""Records in the forms in which tools print and save them."""
+import base64
+import io
+import json
+import struct
+import subprocess
+import textwrap
+import uuid
+import zlib
+
+import fastavro
+import pytest
+
+from serve.process import binary
+
+ORDER = {"type": "record", "name": "Order", "fields": [{"name": "n", "type": "int"}, {"name": "note", "type": "string"}]}
+SCHEMAS = {"AVRO": ORDER, "PROTOBUF": 'syntax = "proto3"; message Order { int32 n = 2; string note = 1; }', "JSON": {"title": "Order"}}
+# The notes have what separates records, and lengths around the widths at which tools wrap.
+VALUES = [{"n": 5, "note": "\n\0\0\0\0\1\n"}, {"n": -200, "note": "é" * 100}, *({"n": 1, "note": "\0" * size} for size in range(1, 100))]
+
+
+@pytest.fixture(params=SCHEMAS)
+def messages(request, registry):
+    lines = registry.lines("encode", "--id", registry.add(SCHEMAS[request.param], request.param), input="\n".join(map(json.dumps, VALUES)))
+    return list(map(bytes.fromhex, lines))
+
+
+def sized(part):
+    return struct.pack(">i", -1) if part is None else struct.pack(">i", len(part)) + part
+
+
+def test_line_feeds_separate_raw_messages(registry, messages):
+    assert registry.decode(messages[0]) == registry.decode(messages[0] + b"\n") == VALUES[:1]
+    assert registry.decode(b"".join(message + b"\n" for message in messages) * 30) == VALUES * 30
+    assert registry.decode(b"\n" + messages[0] + b"\nNULL\n" + messages[1] + b"\n\n") == [None, VALUES[0], None, VALUES[1], None]
+
+
+def test_a_raw_record_that_fails_names_the_flags_and_the_next_is_found(registry, messages):
+    data = b"plain text\n".join([messages[1] + b"\n", messages[1] + b"\n"])
+    assert "--format length" in registry.refusal("decode", input=data)
+    refused, lines = registry.failed("decode", input=data)
+    assert len(refused) == 1 and json.loads(lines[-1]) == VALUES[1]
+
+
+def test_messages_without_an_end_of_their_own_are_refused(registry):
+    message = bytes.fromhex(f"00{registry.add({'type': 'bytes'}):08x}") + b"a\n"
+    assert "--format length" in registry.refusal("decode", input=message * 2)
+    done = registry.run("decode", input=message)
+    assert done.stdout == b'"a\\n"\n' and "last line feed" in done.stderr
+
+
+def test_lengths_separate_messages(registry, messages):
+    data = b"".join(map(sized, [*messages, None]))
+    assert registry.decode(data, "--format", "length") == [*VALUES, None]
+    assert "--format length" in registry.run("decode", input=data).stderr
+    assert "record 101: the input ends" in registry.refusal("decode", "--format", "length", input=data[:-5])
+    data = b"".join(map(sized, [messages[0], messages[1], b"id-1", None]))
+    assert registry.decode(data, "--format", "length", "--keys") == [{"key": VALUES[0], "value": VALUES[1]}, {"key": "id-1", "value": None}]
+
+
+@pytest.mark.parametrize(("name", "width"), [("hex", 60), ("hex", 76), ("hex", 10_000), ("base64", 64), ("base64", 76), ("base64", 10_000)])
+def test_wrapped_lines_are_joined(registry, messages, name, width):
+    texts = [message.hex() if name == "hex" else base64.b64encode(message).decode() for message in messages]
+    assert registry.decode("".join(line + "\r\n" for text in texts for line in textwrap.wrap(text, width))) == VALUES
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_saved_files_may_have_a_byte_order_mark(registry, encoding):
+    lines = registry.lines("encode", "--id", registry.add(ORDER), input=json.dumps(VALUES[1], indent=1, ensure_ascii=False).encode(encoding))
+    assert registry.decode(lines[0].encode(encoding)) == VALUES[1:2]
+
+
+def test_a_line_may_have_key_and_value(registry, messages):
+    data = f"6964 {messages[0].hex()}\n {messages[1].hex()}\nff00 \n"
+    expected = [{"key": "6964", "value": VALUES[0]}, {"key": None, "value": VALUES[1]}, {"key": "ff00", "value": None}]
+    assert registry.decode(data, "--keys", "--key-format", "hex") == expected
+    assert "line 3: the key: it is neither a message nor UTF-8; --key-format hex" in registry.refusal("decode", "--keys", input=data)
+
+
+def test_rpk_records_are_read_unless_bytes_are_lost(registry):
+    prefix, place = f"00{registry.add(ORDER):08x}", {"topic": "t", "partition": 1, "offset": 7}
+    record = place | {"key": "k", "value": "\2\2a", "headers": [{"key": "__value_schema_id", "value": "\0\0\0\0\1"}], "timestamp": 1}
+    flags = ["--id", int(prefix, 16), "--keys", "--output", "json"]
+    first, second = registry.decode(json.dumps(record, indent=2) + "\n" + json.dumps(place, indent=2), *flags)
+    assert first.items() >= (place | {"key": "k", "value": {"n": 1, "note": "a"}}).items() and second["value"] is None
+    for is_escaped in True, False:
+        text = json.dumps(record | {"value": "\ufffd\1\2a"}, ensure_ascii=is_escaped)
+        assert "offset 7): bytes are lost" in (said := registry.refusal("decode", *flags, input=text)) and "%V{big32}%v" in said
+    whole = json.dumps(record | {"value": "\2\6\ufffd"}, ensure_ascii=False)
+    assert registry.decode(whole, *flags)[0]["value"]["note"] == "\ufffd"
+    assert "no record as kcat -J" in registry.refusal("decode", input='{"n": 1}')
+
+
+def test_keep_going_counts_and_without_it_the_first_failure_ends(registry, messages):
+    data = "\n".join([messages[1].hex(), "zz", "0000ffffff00", messages[1][:-1].hex(), messages[1].hex()])
+    refused, lines = registry.failed("decode", input=data)
+    assert (refused, len(lines)) == ([2, 3, 4], 2)
+    done = registry.run("decode", input=data)
+    assert (done.returncode, len(done.stdout.splitlines())) == (1, 1)
+    good = json.dumps(VALUES[0])
+    assert registry.failed("encode", "--id", registry.add(ORDER), input=f'{good}\n{{"n": 1\n{good}\n{{"n": "a\n{{}}\n{good}')[0] == [2, 4, 5]
+
+
+def test_a_record_is_printed_before_the_input_ends(registry, messages):
+    with subprocess.Popen([binary(), "decode", "--format", "length"], env=registry.env, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as decode:
+        decode.stdin.write(sized(messages[0]))
+        decode.stdin.flush()
+        assert json.loads(decode.stdout.readline()) == VALUES[0]
+
+
+@pytest.mark.parametrize("compression", ["null", "deflate", "snappy", "zstandard"])
+def test_container_files_are_read_without_a_registry(registry, compression):
+    file = io.BytesIO()
+    fastavro.writer(file, ORDER, VALUES, compression, sync_interval=500)
+    data, nowhere = file.getvalue(), ["--url", registry.url + "/nowhere"]
+    assert registry.decode(data, *nowhere) == VALUES
+    assert "cut off" in registry.refusal("decode", input=data[:-1])
+    assert "sync marker" in registry.refusal("decode", input=data[:-1] + bytes([data[-1] ^ 1]))
+
+
+def test_a_container_of_bytes_has_lengths_and_another_compression_is_named(registry):
+    plain, other = io.BytesIO(), io.BytesIO()
+    fastavro.writer(plain, "bytes", [b"a", b""])
+    fastavro.writer(other, "bytes", [b"a"], "bzip2")
+    assert registry.decode(plain.getvalue()) == ["a", ""]
+    assert '"bzip2" is not read' in registry.refusal("decode", input=other.getvalue())
+
+
+@pytest.mark.parametrize(("language", "schema", "data", "confluent", "expected"), [
+    ("AVRO", ORDER, b"\2\2a", b"\2\2a", {"n": 1, "note": "a"}),
+    ("JSON", {}, b'{"n":1}', b'{"n":1}', {"n": 1}),
+    # In the order of full names: A, Z, Z.TagsEntry, Z.Z2.
+    ("PROTOBUF", 'syntax = "proto3"; message Z { map<int32, int32> tags = 1; message Z2 { int32 n = 1; } } message A {}', b"\3\x08\1", b"\4\0\0\x08\1", {"n": 1}),
+])
+def test_glue_frames_are_read_with_the_id_table(registry, tmp_path, language, schema, data, confluent, expected):
+    version, subject = uuid.UUID(int=2**127 + 10), f":.glue:{language}"
+    schema_id, table = registry.add(schema, language, subject=subject), tmp_path / "ids.csv"
+    table.write_text(f'uuid,id,subject,version\n{version},{schema_id},"{subject}",1\n')
+    frames = [b"\3\0" + version.bytes + data, b"\3\5" + version.bytes + zlib.compress(data)]
+    assert registry.decode(b"\n".join(frames * 2), "--id-table", table) == [expected] * 4
+    lines = registry.lines("decode", "--id-table", table, "--reframe", input="\n".join(frame.hex() for frame in frames))
+    assert lines == [f"00{schema_id:08x}{confluent.hex()}"] * 2
+    assert "--id-table" in registry.refusal("decode", input=frames[0])
+    assert "no version" in registry.refusal("decode", "--id-table", table, input=b"\3\0" + bytes(16) + data, status=4)
+    assert "cut off" in registry.refusal("decode", "--id-table", table, input=frames[1][:-2])
