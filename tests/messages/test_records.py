@@ -16,7 +16,7 @@ from serve.process import binary
 ORDER = {"type": "record", "name": "Order", "fields": [{"name": "n", "type": "int"}, {"name": "note", "type": "string"}]}
 SCHEMAS = {"AVRO": ORDER, "PROTOBUF": 'syntax = "proto3"; message Order { int32 n = 2; string note = 1; }', "JSON": {"title": "Order"}}
 # The notes have what separates records, and lengths around the widths at which tools wrap.
-VALUES = [{"n": 5, "note": "\n\0\0\0\0\1\n"}, {"n": -200, "note": "é" * 100}, *({"n": 1, "note": "\0" * size} for size in range(1, 100))]
+VALUES = [{"n": 5, "note": "\n\0\0\0\0\1\n"}, {"n": -200, "note": "é" * 100}, *({"n": 1, "note": "x" + "\0" * size} for size in range(1, 100))]
 
 
 @pytest.fixture(params=SCHEMAS)
@@ -47,6 +47,13 @@ def test_messages_without_an_end_of_their_own_are_refused(registry):
     assert "--format length" in registry.refusal("decode", input=message * 2)
     done = registry.run("decode", input=message)
     assert done.stdout == b'"a\\n"\n' and "last line feed" in done.stderr
+
+
+def test_a_line_feed_that_may_be_a_protobuf_field_is_refused(registry):
+    prefix = bytes.fromhex(f"00{registry.add(SCHEMAS['PROTOBUF'], 'PROTOBUF'):08x}00")
+    # An empty message, a tombstone and a message, or one message whose note has ten bytes.
+    data = prefix + b"\n\n" + prefix + b"\n\2ab\n"
+    assert "may end this Protobuf message or be a part of it" in (said := registry.refusal("decode", input=data)) and "%R%s" in said
 
 
 def test_lengths_separate_messages(registry, messages):

@@ -181,7 +181,11 @@ impl<'a> Encoder<'a> {
                         .map_or(Ok(()), |other| self.compare(union, other, start, depth));
                 }
                 Err(error) if self.tally.is_over() || error.needs_avro_json() => return Err(error),
-                Err(error) => furthest = furthest.filter(|known| known.depth() > error.depth()).or(Some(error)),
+                Err(error) => {
+                    // Of two errors that came equally far, that of the wrapper says more.
+                    let reach = error.depth() + usize::from(!std::ptr::eq(content, value));
+                    furthest = furthest.filter(|known| known.depth() >= reach).or(Some(error));
+                }
             }
             self.out.truncate(start);
         }

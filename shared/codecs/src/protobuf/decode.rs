@@ -24,7 +24,7 @@ pub(super) struct Decoder<'a> {
 
 impl Decoder<'_> {
     pub(super) fn message(&mut self, id: MessageId, bytes: &[u8], depth: usize) -> Result<()> {
-        self.tally.count(bytes.len(), depth)?;
+        self.tally.count(0, depth)?;
         let message = &self.plan.messages[id];
         let found = self.scan(message, bytes, depth)?;
         let Some(special) = message.special else {
@@ -156,7 +156,9 @@ impl Decoder<'_> {
             }
             // The parts of a message that comes more than once are merged.
             (_, Kind::Message(id), [_, _, ..]) => {
-                self.message(id, &values.iter().flat_map(|(_, part)| part.bytes).copied().collect::<Vec<_>>(), depth)
+                let merged: Vec<u8> = values.iter().flat_map(|(_, part)| part.bytes).copied().collect();
+                self.tally.text(merged.len())?;
+                self.message(id, &merged, depth)
             }
             _ => self.single(field.kind, values.last().map(|(_, written)| *written).unwrap_or_default(), depth),
         }
@@ -227,7 +229,7 @@ impl Decoder<'_> {
         self.out.push(b',');
         let packed = self.plan.packed(url);
         if let Some(message) = packed.map(|id| &self.plan.messages[id]).filter(|message| message.special.is_none()) {
-            self.tally.count(bytes.len(), depth)?;
+            self.tally.count(0, depth)?;
             let found = self.scan(message, bytes, depth)?;
             return self.members(message, &found, depth);
         }

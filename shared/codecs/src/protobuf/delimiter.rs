@@ -9,8 +9,8 @@ use crate::frame::{Extent, after_tombstone};
 /// So many empty lines in a row are taken for tombstones, whatever follows them.
 const MAX_TOMBSTONES: usize = 200;
 
-/// `is_all` says that nothing will follow `rest`.
-pub(super) fn extent(message: &Message, mut rest: &[u8], is_all: bool) -> Result<Extent> {
+/// `is_glue` says that the records have the prefix of AWS Glue, and `is_all` that nothing will follow `rest`.
+pub(super) fn extent(message: &Message, mut rest: &[u8], is_glue: bool, is_all: bool) -> Result<Extent> {
     let first = message.position(1).map(|at| &message.fields[at]);
     let first = first.filter(|field| field.is_repeated() || field.kind.wire_type() == SIZED);
     let (mut last_number, mut is_in_doubt) = (0, false);
@@ -26,7 +26,8 @@ pub(super) fn extent(message: &Message, mut rest: &[u8], is_all: bool) -> Result
             // An empty field is never followed by the key 0, and libraries write the fields in order.
             let is_certain = matches!(after, [] | [0, 0, ..]);
             let may_be_field = first.is_some_and(|field| last_number == 0 || (last_number == 1 && field.is_repeated()));
-            let may_end = matches!(next, [] | [0, 0, ..] | [3, 0 | 5, ..]) || after_tombstone(next).is_some();
+            let is_record = matches!(next, [0, 0, ..]) || (is_glue && matches!(next, [3, 0 | 5, ..]));
+            let may_end = is_record || next.is_empty() || after_tombstone(next).is_some();
             if is_certain || (may_end && (!may_be_field || (is_all && wire::next(&mut &*rest, 0).is_err()))) {
                 break Ok(Extent::Ends { rest: rest.len() });
             }

@@ -180,6 +180,8 @@ impl<'a> Reader<'a> {
             _ if is_plain && !matches!(kind, Kind::Message(_)) => Count::Implicit,
             _ => Count::Optional,
         };
+        // The oneof of an optional field has no other field.
+        let oneof = oneof.filter(|_| field.number(17) != Some(1));
         let (number, is_group) = (field.number(3).unwrap_or(0), field.number(5) == Some(TYPE_GROUP));
         let (label, default) = (print::label(&name), field.text(7).map(str::to_owned));
         self.plan.messages[owner].fields.push(Field {

@@ -88,7 +88,9 @@ impl ProtobufCodec {
     }
 
     pub(crate) fn extent(&self, frame: Frame<'_>, is_all: bool) -> Result<Extent> {
-        self.open(frame).and_then(|(id, payload)| delimiter::extent(&self.plan.messages[id], payload, is_all))
+        let (id, payload) = self.open(frame)?;
+        let is_glue = matches!(frame.message_type, MessageType::SortedPosition);
+        delimiter::extent(&self.plan.messages[id], payload, is_glue, is_all)
     }
 
     pub(crate) fn decode<'a>(
@@ -107,6 +109,7 @@ impl ProtobufCodec {
         }
         let (plan, prints_zeros) = (&reader.unwrap_or(self).plan, options.zero_values);
         let mut decoder = Decoder { plan, prints_zeros, out, tally: Tally::default(), unknown_fields: 0 };
+        decoder.tally.text(payload.len())?;
         decoder.message(id, payload, 0)?;
         Ok(Printed { message_type: Some(name), unknown_fields: decoder.unknown_fields })
     }

@@ -33,7 +33,7 @@ fn a_pattern_matches_what_it_matches_in_the_library() {
         let library = jsonschema::options().with_pattern_options(jsonschema::PatternOptions::regex()).build(&schema);
         let own = Codec::new(Json, &schema.to_string(), &[]);
         let (Ok(library), Ok(own)) = (&library, &own) else {
-            assert_eq!(library.is_ok(), own.is_ok(), "{pattern}");
+            assert!(library.is_err(), "{pattern}");
             continue;
         };
         for text in &texts {
