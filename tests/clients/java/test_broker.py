@@ -19,6 +19,7 @@ from google.protobuf.descriptor_pool import DescriptorPool
 from google.protobuf.json_format import MessageToDict
 from google.protobuf.message_factory import GetMessageClass
 from jvm import ANY_PORT, HERE, ROOT, Http, Serve, closed_registry, java
+
 from serve.process import binary
 
 SECONDS = 600
@@ -109,7 +110,8 @@ def test_a_topic_is_written_evolved_and_read(broker, registry, serde, tmp_path):
     topic = serde.__name__
     context = SerializationContext(topic, MessageField.VALUE)
     write_old, _ = serde(client_of(registry), {"id": "string"})
-    write_new, read = serde(client_of(registry), {"id": "string", "note": "string"})
+    # The consumer has a client of its own, so it must fetch the schemas.
+    (write_new, _), (_, read) = (serde(client_of(registry), {"id": "string", "note": "string"}) for _ in range(2))
     produce(broker, topic, [(None, write_old(OLD, context)), (None, write_new(NEW, context))])
     with pytest.raises(SchemaRegistryError) as refusal:
         serde(client_of(registry), {"id": "double"})[0]({"id": 1.5}, context)
