@@ -32,6 +32,7 @@ def test_a_dump_of_karapace_keeps_ids_and_producers(target, name):
     assert found == {key: (one["id"], one["deleted"]) for key, one in expected["versions"].items()}
     assert {subject: target.must("GET", f"/config/{segment(subject)}")["compatibilityLevel"] for subject in expected["configs"]} \
         == expected["configs"]
+    assert target.must("GET", "/config/clicks-value?defaultToGlobal=true") == {"normalize": True, **expected["config"]}
     for key, one in expected["versions"].items():
         if not one["deleted"]:
             schema = one["schema"] if one["schemaType"] == "PROTOBUF" else reversed_keys(one["schema"])

@@ -14,7 +14,7 @@ use crate::sources::{bundle, server, server_entries, topic_dump};
 use crate::workers::Workers;
 use registrar_client::{AwsReader, Failure};
 use registrar_model::Subject;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -144,11 +144,12 @@ impl Source {
         }
         mapping.note_skips(&mut inventory);
         let sorts_keys = author == Author::Registry && texts::sorts_keys(&inventory);
+        let top = inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
         let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
         let mut inventory = mapping.apply(inventory)?;
         drop_wide_import_modes(&mut inventory);
         if sorts_keys {
-            texts::normalize_json_subjects(&mut inventory, mapping)?;
+            texts::normalize_json_subjects(&mut inventory, &top, mapping)?;
         }
         let may_be_normalized = author == Author::Registry && !sorts_keys;
         let texts = Texts { accepts_new_guids: self.accepts_new_guids, may_be_verbatim: true, may_be_normalized };

@@ -7,7 +7,7 @@ use crate::soundness::parsed;
 use crate::version::{Content, VersionKey};
 use registrar_formats::Schema;
 use registrar_model::Subject;
-use serde_json::json;
+use serde_json::Value;
 
 #[derive(Clone, Copy)]
 pub(super) struct Texts {
@@ -113,7 +113,13 @@ fn is_normal(source: &Inventory, key: &VersionKey) -> bool {
 
 /// Sets `normalize` for the subjects of JSON Schemas, so that they are found in any order of keys. At the top level it would
 /// break the lookups of Protobuf schemas.
-pub(super) fn normalize_json_subjects(source: &mut Inventory, mapping: &Mapping) -> Result<(), String> {
+///
+/// A subject with a configuration of its own inherits nothing, so it starts from `inherited`, that of the source's top level.
+pub(super) fn normalize_json_subjects(
+    source: &mut Inventory,
+    inherited: &Value,
+    mapping: &Mapping,
+) -> Result<(), String> {
     let is_json = |subject: &&Subject| source.versions_of(subject).any(|(_, one)| has_order(&one.content));
     let subjects: Vec<_> = source.subjects().into_iter().filter(is_json).cloned().collect();
     for subject in subjects {
@@ -125,7 +131,7 @@ pub(super) fn normalize_json_subjects(source: &mut Inventory, mapping: &Mapping)
             ));
             continue;
         }
-        let mut config = source.setting(SettingKind::Config, &subject).cloned().unwrap_or_else(|| json!({}));
+        let mut config = source.setting(SettingKind::Config, &subject).unwrap_or(inherited).clone();
         config["normalize"] = true.into();
         source.set(SettingKind::Config, subject, config)?;
         for key in &keys {
@@ -136,7 +142,7 @@ pub(super) fn normalize_json_subjects(source: &mut Inventory, mapping: &Mapping)
         }
         source
             .notes
-            .insert("the source finds JSON Schemas in any order of keys, so their subjects get `normalize`".to_owned());
+            .insert("the source finds JSON Schemas in any order of keys, so their subjects get `normalize` beside their present level".to_owned());
     }
     Ok(())
 }

@@ -17,10 +17,7 @@ use crate::service::call::{Answer, Answered, Call};
 use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
 use registrar_access::{Action, Resource};
-use registrar_api::ErrorCode::{
-    ContentRuleBroken, Denied, Disabled, InvalidKekOrDek, InvalidRuleSet, InvalidSchema, InvalidSubject,
-    InvalidVersion, KekOrDekNotFound, NotFound, SchemaTooLarge, SubjectNotFound, TooManyDrafts, VersionNotFound,
-};
+use registrar_api::ErrorCode;
 use registrar_formats::json_text::KeyOrder;
 use registrar_model::{Guid, Subject};
 use registrar_registry::{History, Original};
@@ -124,22 +121,41 @@ pub(crate) static RESTORE: Route = Route::post(
 )
 .writes()
 .body(&REQUEST, r#"{"part":"draft","subject":"orders-value","number":7,"value":{"schema":"\"long\""}}"#)
-.errors(&[
-    NotFound,
-    SubjectNotFound,
-    VersionNotFound,
-    KekOrDekNotFound,
-    ContentRuleBroken,
-    Denied,
-    Disabled,
-    InvalidKekOrDek,
-    InvalidRuleSet,
-    InvalidSchema,
-    InvalidSubject,
-    InvalidVersion,
-    SchemaTooLarge,
-    TooManyDrafts,
-]);
+.errors(ERRORS);
+
+/// Those of the ordinary calls.
+const ERRORS: &[ErrorCode] = &[
+    ErrorCode::NotFound,
+    ErrorCode::SubjectNotFound,
+    ErrorCode::VersionNotFound,
+    ErrorCode::VersionSoftDeleted,
+    ErrorCode::KekOrDekNotFound,
+    ErrorCode::KekOrDekExists,
+    ErrorCode::KmsForbidden,
+    ErrorCode::KmsFailed,
+    ErrorCode::TooManyDeks,
+    ErrorCode::TooManyDrafts,
+    ErrorCode::ContentRuleBroken,
+    ErrorCode::LegacyIncompatible,
+    ErrorCode::Incompatible,
+    ErrorCode::AssociationExists,
+    ErrorCode::SubjectAssociated,
+    ErrorCode::SubjectStronglyAssociated,
+    ErrorCode::NoActiveVersion,
+    ErrorCode::AssociationFrozen,
+    ErrorCode::PolicyChanged,
+    ErrorCode::Denied,
+    ErrorCode::Disabled,
+    ErrorCode::Referenced,
+    ErrorCode::InvalidKekOrDek,
+    ErrorCode::InvalidRuleSet,
+    ErrorCode::InvalidSchema,
+    ErrorCode::InvalidSubject,
+    ErrorCode::InvalidVersion,
+    ErrorCode::SchemaTooLarge,
+    ErrorCode::InvalidAssociation,
+    ErrorCode::InvalidState,
+];
 
 async fn restore(call: Call) -> Answer {
     let Request { part, subject, kek, number, history, .. } = call.read_own("restore.request")?;
