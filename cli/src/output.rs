@@ -60,7 +60,7 @@ pub(crate) fn write_out(bytes: &[u8]) -> Result<(), Failure> {
 }
 
 /// A reader that has seen enough, such as `head`, is no failure.
-fn write_unescaped(bytes: &[u8]) -> Result<(), Failure> {
+pub(crate) fn write_unescaped(bytes: &[u8]) -> Result<(), Failure> {
     match std::io::stdout().write_all(bytes) {
         Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
             Err(format!("cannot print the answer: {error}").into())

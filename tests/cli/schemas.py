@@ -126,7 +126,7 @@ def git_history():
         ("lint shallow/s --git HEAD", 2, "unshallow"), ("check s --git typo", 1, "typo"), ("check typo --git HEAD", 1, "typo"),
         ("check s --against git:HEAD:typo", 1, "typo"), ("check s --against s/a.proto", 2, "folder"), ("check s", 2, "--against"),
         ("check shallow/s --against s", 0, "s/b.avsc is removed"), ("check s/b.avsc --against s/a.proto", 3, "SCHEMA_TYPE_CHANGED"),
-        ("check a,b%.avsc --git HEAD --format github", 3, "::error file=a%2Cb%25.avsc,title=INVALID_SCHEMA::"),
+        ("check a,b%.avsc --git HEAD --format github", 3, "::error file=a%2Cb%25.avsc,line=1,title=INVALID_SCHEMA::"),
         ("diff shallow/s s --color always --exit-code", 3, "b.avsc\n\x1b[32m+ (schema): AVRO\x1b[0m"), ("diff s s --exit-code", 0, ""),
     ):
         expect(*row)

@@ -50,6 +50,17 @@ def registrar(tmp_path):
     return run
 
 
+@pytest.fixture
+def online(serve, registrar):
+    """Runs commands against one new server, whose address is `online.url`."""
+
+    def run(*words, **more):
+        return registrar(*words, env={"SCHEMA_REGISTRY_URL": run.url}, **more)
+
+    run.url = serve().url
+    return run
+
+
 @pytest.fixture(scope="session")
 def shared():
     """The folder of reference data. A test that needs it is left out, and says so, if it is absent."""

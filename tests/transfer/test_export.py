@@ -123,7 +123,7 @@ def test_apply_uses_the_numbers_of_the_target(source, target):
     ({"s/v2.avsc": "{"}, 3, "version 2 is not valid"),
     ({"nickname/v1.avsc": B}, 3, "an alias"),
     ({"s/next.avsc": B}, 1, "next.avsc: name the file"),
-    ({"s/v2.avro": B}, 1, "ends in .avsc"),
+    ({"s/v2.txt": B}, 1, "ends in .avsc"),
     ({"top.avsc": B}, 1, "folder of its subject"),
     ({"new/v1.json": "{}"}, 1, "another file has this version"),
     ({"s/subject.json": '{"versions":{"2":{}}}'}, 1, "version 2 has no file"),

@@ -33,13 +33,16 @@ impl Apply {
         if self.keep_ids {
             return Box::pin(Import::of_folder(self.folder, self.dry_run, self.workers, self.server).run()).await;
         }
-        let folder = SchemaFolder::read(&self.folder)?;
+        let folder = SchemaFolder::read(&self.folder, registrar_sources::read_alone)?;
         let api = self.workers.open(&self.server.destination()?).await?;
         let application = Application::new(&api, &folder);
         let plan = application.plan().await?;
         let refused = Application::refusals(&plan);
-        let summary = format!("changes: {}, refused: {refused}", plan.len() - refused);
-        self.server.output.print(&json!({ "plan": plan, "refused": refused }), &listed(&plan, &summary))?;
+        let older = application.older().await?;
+        let summary = listed(&older, &format!("changes: {}, refused: {refused}", plan.len() - refused));
+        self.server
+            .output
+            .print(&json!({ "plan": plan, "refused": refused, "older": older }), &listed(&plan, &summary))?;
         if refused > 0 {
             return Err(Exit::Finding.because("nothing is written"));
         }

@@ -1,113 +1,79 @@
 //! `registrar check`.
 
 use crate::failure::{Exit, Failure};
-use crate::flags::{in_effect, level_parser};
+use crate::flags::level_parser;
 use crate::help::online;
-use crate::output::{note, plain};
 use crate::review::history::HistoryFlags;
-use crate::review::report::{Finding, ReportFormat, SchemaReport, conclude};
-use crate::review::verdict::CheckRules;
-use crate::sources::{LinkedSchema, SchemaSource, SubjectName};
+use crate::review::report::ReportFlags;
+use crate::sources::SchemaSource;
 use clap::Args;
-use http::StatusCode;
-use registrar_api::CompatibilityCheckResponse;
-use registrar_client::calls::{self, Setting};
-use registrar_client::{RegistryClient, Transport, is_unknown_route};
 use registrar_model::{Level, Policy};
-use serde_json::json;
+use registrar_sources::push::{GivenReference, Submission};
+use registrar_sources::review::{CheckRules, History, SchemaReport, SubjectCheck};
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar check order.avsc --subject orders-value", "registrar check schemas --git origin/main --level FULL"]))]
+#[command(after_help = online(&[
+    "registrar check order.avsc --subject orders-value",
+    "registrar check schemas --git origin/main...HEAD --level FULL",
+    "registrar check proto avro --validate --quiet",
+]))]
 pub(crate) struct Check {
-    /// Judge here, at this level [default: BACKWARD; with --subject the registry judges]
+    /// Judge here, at this level [default: that of registrar.toml, or BACKWARD; with --subject the registry judges]
     #[arg(long, ignore_case = true, value_parser = level_parser())]
     level: Option<Level>,
     /// Judge JSON Schema here, by the LENIENT policy
     #[arg(long)]
     lenient: bool,
-    /// With github, findings are annotations of a workflow run
-    #[arg(long, default_value = "text", conflicts_with = "output")]
-    format: ReportFormat,
+    /// Check only that the schemas are valid
+    #[arg(long, conflicts_with_all = ["earlier", "level", "lenient"])]
+    validate: bool,
+    #[command(flatten)]
+    report: ReportFlags,
     #[command(flatten)]
     history: HistoryFlags,
 }
 
 impl Check {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        if !self.history.names_earlier_versions() {
-            return Err(Exit::Usage.because("name the earlier versions with --against, --git or --subject"));
+        if !self.validate && !self.history.names_earlier_versions() {
+            return Err(
+                Exit::Usage.because("name the earlier versions with --against, --git or --subject, or give --validate")
+            );
         }
         let reports = if let Some(subject) = &self.history.subject {
-            vec![self.against_subject(subject).await?]
+            vec![self.against_subject(&subject.to_string()).await?]
         } else {
-            let rules = self.rules(Level::Backward, Policy::Strict);
-            self.history
-                .load(rules.depth())
-                .await?
-                .iter()
-                .map(|history| rules.judge(history))
-                .collect::<Result<_, _>>()?
+            let (histories, unchecked) = self.history.compare(self.level, false, self.report.note()).await?;
+            let judged = histories.iter().map(|history| self.judge(history));
+            judged.chain(unchecked.into_iter().map(Ok)).collect::<Result<_, _>>()?
         };
-        conclude(&reports, self.format, self.history.sources.server.output)
+        self.report.conclude(&reports, self.history.sources.server.output)
     }
 
-    fn rules(&self, level: Level, policy: Policy) -> CheckRules {
-        CheckRules { level: self.level.unwrap_or(level), policy: if self.lenient { Policy::Lenient } else { policy } }
+    fn judge(&self, history: &History) -> Result<SchemaReport, Failure> {
+        let policy = if self.lenient { Policy::Lenient } else { Policy::Strict };
+        let rules = CheckRules { level: history.level.unwrap_or(Level::Backward), policy, note: self.report.note() };
+        let report = rules.judge(history)?;
+        Ok(if self.validate && report.findings.is_empty() {
+            SchemaReport { verdict: "valid", ..report }
+        } else {
+            report
+        })
     }
 
-    /// The registry gives the verdict, since it may have rules of its own. It stops at the first incompatible version, so the
-    /// explanation is made here.
-    async fn against_subject(&self, subject: &SubjectName) -> Result<SchemaReport, Failure> {
-        let client = self.history.sources.server.open().await?;
-        let new = self.history.sources.load_one(&self.history.source).await?;
-        let is_registered = matches!(self.history.source, SchemaSource::Subject(..) | SchemaSource::Id(_));
-        if self.level.is_some() || self.lenient || is_registered {
-            return self.judge_here(&client, subject, new).await;
-        }
-        let source = new.own.label.clone();
-        let call = calls::check_compatibility(subject, new.own.request(&self.history.references));
-        let response = client.respond(&call).await?;
-        let answer = match client.read(&call, &response) {
-            Err(_) if is_unknown_route(&response) => {
-                note("the registry cannot check against a whole subject, so the verdict is made here");
-                return self.judge_here(&client, subject, new).await;
-            }
-            Err(failure) if failure.exit == Exit::NotFound => return self.judge_here(&client, subject, new).await,
-            Err(failure) if response.status() == StatusCode::UNPROCESSABLE_ENTITY => {
-                return Ok(SchemaReport::invalid(&source, &failure));
-            }
-            answer => answer?,
+    async fn against_subject(&self, subject: &str) -> Result<SchemaReport, Failure> {
+        let HistoryFlags { sources, references, .. } = &self.history;
+        let (source, client, note) = (self.history.only_source()?, sources.server.open().await?, self.report.note());
+        let policy = self.lenient.then_some(Policy::Lenient);
+        let check = SubjectCheck { client: &client, subject, level: self.level, policy, note };
+        let SchemaSource::Path(path) = source else {
+            let new = GivenReference::link(&client, subject, references, sources.load_one(source).await?).await?;
+            let body = (source.path().is_some() && references.is_empty()).then(|| new.request_alone()).flatten();
+            return check.judge(&new, body).await;
         };
-        let official = report_of(&answer, source);
-        match self.judge_here(&client, subject, new).await {
-            Ok(own) if own.findings.is_empty() == official.findings.is_empty() => return Ok(own),
-            Ok(own) => {
-                note(&format!("the registry's verdict counts; by the level alone the schema is {}", own.verdict));
-            }
-            Err(failure) => note(&format!("the verdict cannot be explained: {failure}")),
-        }
-        Ok(official)
+        let search = sources.search(Some(path), &[])?;
+        let mut submission = Submission::new(&client, &search, (subject, path), references, note).await?;
+        let body = submission.body_for_reading().await?;
+        check.judge(&submission.linked().await?, body).await
     }
-
-    async fn judge_here(
-        &self,
-        client: &RegistryClient,
-        subject: &SubjectName,
-        new: LinkedSchema,
-    ) -> Result<SchemaReport, Failure> {
-        let config = in_effect(client, Setting::Config, Some(subject)).await?;
-        let level = config["compatibilityLevel"].as_str().or(config["compatibility"].as_str()).and_then(Level::parse);
-        let policy = config["compatibilityPolicy"].as_str().and_then(Policy::parse).unwrap_or(Policy::Strict);
-        let rules = self.rules(level.or(self.level).ok_or("the registry names no known level; give --level")?, policy);
-        rules.judge(&self.history.in_subject(client, subject, new, rules.depth()).await?)
-    }
-}
-
-fn report_of(answer: &CompatibilityCheckResponse<'_>, source: String) -> SchemaReport {
-    if answer.is_compatible {
-        return SchemaReport { source, verdict: "compatible", ..SchemaReport::default() };
-    }
-    let findings =
-        vec![Finding { kind: "REFUSED_BY_REGISTRY", message: plain(&json!(answer.messages)), ..Finding::default() }];
-    SchemaReport { source, verdict: "incompatible", findings, ..SchemaReport::default() }
 }

@@ -3,12 +3,13 @@
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::lines;
-use crate::sources::{LinkedSchema, SOURCE_HELP, SchemaSource, SourceFlags, check_comparable};
+use crate::review::report::is_coloured;
+use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags};
 use clap::{Args, ColorChoice};
 use registrar_formats::review::{Change, changes};
+use registrar_sources::LinkedSchema;
 use serde_json::json;
 use std::collections::BTreeSet;
-use std::io::IsTerminal;
 
 const RED: u8 = 31;
 const GREEN: u8 = 32;
@@ -37,12 +38,15 @@ pub(crate) struct Diff {
 
 impl Diff {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (old, new) = (self.sources.load(&self.old).await?, self.sources.load(&self.new).await?);
-        check_comparable(&old, &new)?;
+        let search = self.sources.search(self.new.path().or(self.old.path()), &[])?;
+        let (old, new) = (self.sources.load(&search, &self.old).await?, self.sources.load(&search, &self.new).await?);
+        old.check_comparable(&new)?;
+        let (old, new) = (old.schemas(), new.schemas());
         let (mut values, mut text) = (Vec::new(), Vec::new());
-        for path in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
-            let found = between(old.get(path), new.get(path))?;
-            let file = Some(path.to_string_lossy()).filter(|file| !file.is_empty());
+        for key @ (path, member) in old.keys().chain(new.keys()).copied().collect::<BTreeSet<_>>() {
+            let found = between(old.get(key).copied(), new.get(key).copied())?;
+            let member = member.as_ref().map(|name| format!("#{name}")).unwrap_or_default();
+            let file = Some(format!("{}{member}", path.display())).filter(|file| !file.is_empty());
             if file.is_some() && !found.is_empty() {
                 text.push(lines(&file));
             }
@@ -63,16 +67,7 @@ impl Diff {
         };
         let aspect = change.aspect.as_ref().map(|aspect| format!(" ({aspect})")).unwrap_or_default();
         let line = lines([format!("{sign} {}{aspect}: {value}", change.path)]);
-        if self.is_coloured() { format!("\x1b[{colour}m{line}\x1b[0m") } else { line }
-    }
-
-    fn is_coloured(&self) -> bool {
-        match self.color {
-            ColorChoice::Auto => {
-                std::io::stdout().is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|set| set.is_empty())
-            }
-            choice => choice == ColorChoice::Always,
-        }
+        if is_coloured(self.color) { format!("\x1b[{colour}m{line}\x1b[0m") } else { line }
     }
 }
 

@@ -2,13 +2,13 @@
 
 use crate::failure::Failure;
 use crate::help::online;
-use crate::review::history::{History, HistoryFlags};
-use crate::review::report::{Finding, ReportFormat, SchemaReport, conclude};
-use crate::sources::LinkedSchema;
-use crate::sources::registered::Depth;
+use crate::review::history::HistoryFlags;
+use crate::review::report::ReportFlags;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use registrar_formats::review::{LintRule, lint, outline};
+use registrar_sources::LinkedSchema;
+use registrar_sources::review::{Finding, History, SchemaReport};
 use strum::VariantNames;
 
 #[derive(Debug, Args)]
@@ -20,25 +20,27 @@ pub(crate) struct Lint {
     /// Do not report this type or field, such as Order.note; may be repeated
     #[arg(long, value_name = "PATH")]
     ignore: Vec<String>,
-    /// With github, findings are annotations of a workflow run
-    #[arg(long, default_value = "text", conflicts_with = "output")]
-    format: ReportFormat,
+    #[command(flatten)]
+    report: ReportFlags,
     #[command(flatten)]
     history: HistoryFlags,
 }
 
 impl Lint {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        // Records of soft-deleted versions are still in topics.
-        let histories = self.history.load(Depth::WithDeleted).await?;
-        let reports = histories.into_iter().map(|history| self.judge(history)).collect::<Result<Vec<_>, _>>()?;
-        conclude(&reports, self.format, self.history.sources.server.output)
+        let (histories, unchecked) = match &self.history.subject {
+            Some(subject) => (vec![self.history.all_versions_of(subject).await?], Vec::new()),
+            None => self.history.compare(None, true, self.report.note()).await?,
+        };
+        let mut reports = histories.into_iter().map(|history| self.judge(history)).collect::<Result<Vec<_>, _>>()?;
+        reports.extend(unchecked);
+        self.report.conclude(&reports, self.history.sources.server.output)
     }
 
-    fn judge(&self, History { new, mut earlier }: History) -> Result<SchemaReport, Failure> {
-        let outlined = match new.validated().and_then(|schema| outline(&schema)) {
+    fn judge(&self, History { new, mut earlier, .. }: History) -> Result<SchemaReport, Failure> {
+        let outlined = match new.validated().and_then(|schema| outline(&schema).map_err(|error| error.to_string())) {
             Ok(outlined) => outlined,
-            Err(error) => return Ok(SchemaReport::invalid(&new.own.label, &error)),
+            Err(error) => return Ok(SchemaReport::invalid(&new.own, &error)),
         };
         // A version that is registered or committed already is not its own predecessor.
         earlier.pop_back_if(|last| last.has_texts_of(&new));
@@ -53,6 +55,7 @@ impl Lint {
         });
         let findings: Vec<_> = findings.filter(|one| !self.allow.iter().any(|rule| rule == one.kind)).collect();
         let verdict = if findings.is_empty() { "clean" } else { "flawed" };
-        Ok(SchemaReport { source: new.own.label, verdict, findings, ..SchemaReport::default() })
+        Ok(SchemaReport { source: new.own.label.clone(), verdict, findings, ..SchemaReport::default() }
+            .located_in(&new.own))
     }
 }

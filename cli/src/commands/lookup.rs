@@ -4,7 +4,6 @@ use crate::failure::Failure;
 use crate::flags::Submission;
 use crate::help::online;
 use clap::Args;
-use registrar_client::calls;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar lookup orders-value order.avsc"]))]
@@ -15,6 +14,6 @@ pub(crate) struct Lookup {
 
 impl Lookup {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        self.submission.send(calls::look_up).await
+        self.submission.send(async |schema, normalize| schema.look_up(normalize).await).await
     }
 }

@@ -26,6 +26,7 @@ mod health;
 mod import;
 mod infer;
 mod info;
+mod init;
 mod inspect;
 mod keks;
 mod keys;
@@ -35,6 +36,8 @@ mod lookup;
 mod man;
 mod mode;
 mod policy;
+mod pull;
+mod push;
 mod referrers;
 mod register;
 mod rules;
@@ -63,7 +66,13 @@ pub(crate) enum ToolCommand {
     Import(Box<import::Import>),
     /// Write all schemas and settings to a bundle, or to a folder for git
     Export(export::Export),
-    /// Register the schemas of a folder that a registry lacks
+    /// Register a tree of schema files with their imports, after checking all of them
+    Push(push::Push),
+    /// Write schemas with all their references as files
+    Pull(pull::Pull),
+    /// Write a registrar.toml for the schema files of a folder
+    Init(init::Init),
+    /// Register the versions of an exported folder that a registry lacks
     Apply(apply::Apply),
     /// Check the invariants of a registry
     Verify(verify::Verify),
@@ -114,6 +123,7 @@ pub(crate) enum ToolCommand {
     /// Associate topics with subjects
     Associations(associations::Associations),
     /// Check compatibility with a subject, or offline with files, folders or git revisions
+    #[command(alias = "compat")]
     Check(check::Check),
     /// Find mistakes that a compatibility check lets through
     Lint(lint::Lint),
@@ -162,6 +172,9 @@ impl ToolCommand {
         match self {
             Self::Import(command) => Box::pin(command.run()).await,
             Self::Export(command) => Box::pin(command.run()).await,
+            Self::Push(command) => Box::pin(command.run()).await,
+            Self::Pull(command) => Box::pin(command.run()).await,
+            Self::Init(command) => command.run(),
             Self::Apply(command) => Box::pin(command.run()).await,
             Self::Verify(command) => Box::pin(command.run()).await,
             Self::Health(command) => command.run().await,
@@ -175,8 +188,8 @@ impl ToolCommand {
             Self::Get(command) => command.run().await,
             Self::Locate(command) => Box::pin(command.run()).await,
             Self::Referrers(command) => Box::pin(command.run()).await,
-            Self::Register(command) => command.run().await,
-            Self::Lookup(command) => command.run().await,
+            Self::Register(command) => Box::pin(command.run()).await,
+            Self::Lookup(command) => Box::pin(command.run()).await,
             Self::Validate(command) => Box::pin(command.run()).await,
             Self::Drafts(command) => Box::pin(command.run()).await,
             Self::Tag(command) => Box::pin(command.run()).await,
@@ -187,8 +200,8 @@ impl ToolCommand {
             Self::Mode(command) => command.run().await,
             Self::Rules(command) => Box::pin(command.run()).await,
             Self::Associations(command) => Box::pin(command.run()).await,
-            Self::Check(command) => command.run().await,
-            Self::Lint(command) => command.run().await,
+            Self::Check(command) => Box::pin(command.run()).await,
+            Self::Lint(command) => Box::pin(command.run()).await,
             Self::Diff(command) => command.run().await,
             Self::Inspect(command) => command.run().await,
             Self::Completions(command) => command.run(),

@@ -4,10 +4,9 @@ use crate::failure::Failure;
 use crate::flags::Submission;
 use crate::help::online;
 use clap::Args;
-use registrar_client::calls;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar register orders-value order.avsc", "registrar register orders-value order.proto --reference money.proto=money@1"]))]
+#[command(after_help = online(&["registrar register orders-value order.avsc", "registrar register orders-value order.proto --include proto", "registrar register orders-value order.proto --reference money.proto=money@1"]))]
 pub(crate) struct Register {
     #[command(flatten)]
     submission: Submission,
@@ -15,6 +14,6 @@ pub(crate) struct Register {
 
 impl Register {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        self.submission.send(calls::register).await
+        self.submission.send(async |schema, normalize| schema.register(normalize).await).await
     }
 }

@@ -9,6 +9,6 @@ mod workers;
 
 pub(crate) use deletion::KeyDeletion;
 pub(crate) use schema_file::SchemaFile;
-pub(crate) use scope::{ScopeFlags, in_effect, level_parser};
+pub(crate) use scope::{ScopeFlags, level_parser};
 pub(crate) use submission::Submission;
 pub(crate) use workers::WorkerFlags;

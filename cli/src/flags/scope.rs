@@ -49,11 +49,7 @@ impl ScopeFlags {
 }
 
 /// Reads the setting that holds for a subject. Older registries ignore `defaultToGlobal`.
-pub(crate) async fn in_effect(
-    client: &RegistryClient,
-    setting: Setting,
-    subject: Option<&SubjectName>,
-) -> Result<Value, Failure> {
+async fn in_effect(client: &RegistryClient, setting: Setting, subject: Option<&SubjectName>) -> Result<Value, Failure> {
     if let Some(subject) = subject {
         match client.call(calls::setting(setting, subject).flag("defaultToGlobal", true)).await {
             Err(failure) if failure.exit == Exit::NotFound => {}

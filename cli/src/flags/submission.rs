@@ -1,39 +1,49 @@
 //! The flags of `register` and `lookup`: a schema for a subject.
 
-use crate::client::ServerFlags;
-use crate::failure::Failure;
-use crate::output::facts;
-use crate::sources::{SchemaText, SubjectName, TypeFlag, parse_reference};
+use crate::failure::{Exit, Failure};
+use crate::output::{facts, note};
+use crate::sources::{SourceFlags, SubjectName, parse_reference};
 use clap::Args;
-use registrar_api::{RegisterSchemaResponse, SchemaReference};
-use registrar_client::{Call, Transport};
+use registrar_sources::push::{self, GivenReference};
 use serde_json::Value;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct Submission {
     /// Name of the subject
-    subject: SubjectName,
-    /// File of the schema, or - for stdin
-    file: PathBuf,
-    #[command(flatten)]
-    language: TypeFlag,
-    /// A registered schema that this one uses; may be repeated
-    #[arg(long = "reference", value_name = "NAME=SUBJECT@VERSION", value_parser = parse_reference)]
-    references: Vec<SchemaReference<'static>>,
+    #[arg(required_unless_present = "subject_flag")]
+    subject: Option<SubjectName>,
+    /// File of the schema, FILE#TYPE for one type of several, or - for stdin
+    #[arg(required_unless_present = "file_flag")]
+    file: Option<PathBuf>,
+    /// The subject, as other tools name it
+    #[arg(long = "subject", hide = true, conflicts_with = "subject", requires = "file_flag")]
+    subject_flag: Option<SubjectName>,
+    /// The file, as other tools name it
+    #[arg(long = "schema", hide = true, conflicts_with = "file")]
+    file_flag: Option<PathBuf>,
+    /// A registered schema that this one uses, in place of a local file; may be repeated
+    #[arg(long = "reference", value_name = "NAME=SUBJECT[@VERSION]", value_parser = parse_reference)]
+    references: Vec<GivenReference>,
     /// Use the normalized form of the schema
     #[arg(long)]
     normalize: bool,
     #[command(flatten)]
-    server: ServerFlags,
+    sources: SourceFlags,
 }
 
 impl Submission {
-    /// Sends the schema in the call that `call` makes, and prints its id.
-    pub(crate) async fn send<T>(self, call: fn(SubjectName, Value) -> Call<T>) -> Result<(), Failure> {
-        let body = SchemaText::read(&self.file, self.language)?.request(&self.references);
-        let call = call(self.subject, body).flag("normalize", self.normalize).read_as::<RegisterSchemaResponse<'_>>();
-        let answer = self.server.open().await?.call(call.whole()).await?.json;
-        self.server.output.show(&answer, &facts(&answer, ["id", "version", "guid"]))
+    /// Reads the schema, hands it to `send` with the flag `--normalize`, and prints the id in the answer.
+    pub(crate) async fn send(
+        self,
+        send: impl AsyncFnOnce(push::Submission<'_>, bool) -> Result<Value, Failure>,
+    ) -> Result<(), Failure> {
+        let named = self.subject.or(self.subject_flag).zip(self.file.or(self.file_flag));
+        let (subject, file) = named.ok_or_else(|| Exit::Usage.because("give a subject and a file"))?;
+        let (search, client) = (self.sources.search(Some(&file), &[])?, self.sources.server.open().await?);
+        let schema =
+            push::Submission::new(&client, &search, (&subject.to_string(), &file), &self.references, note).await?;
+        let answer = send(schema, self.normalize).await?;
+        self.sources.server.output.show(&answer, &facts(&answer, ["id", "version", "guid"]))
     }
 }

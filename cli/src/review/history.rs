@@ -1,116 +1,108 @@
-//! A new schema with its earlier versions, for `check` and `lint`.
+//! The flags that name new schemas and their earlier versions, for `check` and `lint`.
 
 use crate::failure::{Exit, Failure};
-use crate::output::note;
-use crate::sources::registered::{self, Depth};
-use crate::sources::{
-    LinkedSchema, SOURCE_HELP, SchemaSet, SchemaSource, SourceFlags, SubjectName, check_comparable, parse_reference,
-};
+use crate::sources::{ExcludeFlag, SOURCE_HELP, SchemaSource, SourceFlags, SubjectName, parse_reference};
 use clap::Args;
-use registrar_api::SchemaReference;
-use registrar_client::RegistryClient;
-use std::collections::{BTreeMap, VecDeque};
+use registrar_model::Level;
+use registrar_sources::push::GivenReference;
+use registrar_sources::registered::{self, Depth};
+use registrar_sources::review::{Comparison, History, SchemaReport};
+use registrar_sources::{SchemaSet, Search};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct HistoryFlags {
-    #[arg(help = SOURCE_HELP)]
-    pub(crate) source: SchemaSource,
+    #[arg(value_name = "SOURCE", help = format!("{SOURCE_HELP}; or several paths [default: the roots of registrar.toml, or .]"))]
+    source: Vec<SchemaSource>,
+    /// The source, as other tools name it
+    #[arg(long, hide = true, conflicts_with = "source")]
+    schema: Option<SchemaSource>,
     /// Earlier versions, the oldest first
     #[arg(long, value_name = "SOURCE", num_args = 1.., group = "earlier")]
     against: Vec<SchemaSource>,
-    /// Take the earlier versions from this revision and its history
+    /// Take the earlier versions from this revision and its history; main...HEAD is the merge base
     #[arg(long, value_name = "REVISION", group = "earlier")]
     git: Option<String>,
     /// Take the earlier versions from this subject of the registry
     #[arg(long, group = "earlier")]
     pub(crate) subject: Option<SubjectName>,
     /// A registered schema that the new one uses; may be repeated
-    #[arg(long = "reference", value_name = "NAME=SUBJECT@VERSION", requires = "subject", conflicts_with_all = ["against", "git"])]
+    #[arg(long = "reference", value_name = "NAME=SUBJECT[@VERSION]", requires = "subject", conflicts_with_all = ["against", "git"])]
     #[arg(value_parser = parse_reference)]
-    pub(crate) references: Vec<SchemaReference<'static>>,
+    pub(crate) references: Vec<GivenReference>,
+    #[command(flatten)]
+    exclusions: ExcludeFlag,
     #[command(flatten)]
     pub(crate) sources: SourceFlags,
 }
-
-pub(crate) struct History {
-    pub(crate) new: LinkedSchema,
-    /// The oldest first.
-    pub(crate) earlier: VecDeque<LinkedSchema>,
-}
-
-type Histories = BTreeMap<PathBuf, History>;
 
 impl HistoryFlags {
     pub(crate) fn names_earlier_versions(&self) -> bool {
         !self.against.is_empty() || self.git.is_some() || self.subject.is_some()
     }
 
-    pub(crate) async fn load(&self, depth: Depth) -> Result<Vec<History>, Failure> {
-        if let Some(subject) = &self.subject {
-            let new = self.sources.load_one(&self.source).await?;
-            return Ok(vec![self.in_subject(&self.sources.server.open().await?, subject, new, depth).await?]);
+    fn given(&self) -> &[SchemaSource] {
+        if self.source.is_empty() { self.schema.as_slice() } else { &self.source }
+    }
+
+    /// Returns the source of a command with `--subject`.
+    pub(crate) fn only_source(&self) -> Result<&SchemaSource, Failure> {
+        let [source] = self.given() else { return Err(Exit::Usage.because("--subject needs one schema")) };
+        Ok(source)
+    }
+
+    /// Records of soft-deleted versions are still in topics, so those versions count too.
+    pub(crate) async fn all_versions_of(&self, subject: &SubjectName) -> Result<History, Failure> {
+        let (new, subject) = (self.sources.load_one(self.only_source()?).await?, subject.to_string());
+        let client = self.sources.server.open().await?;
+        let new = GivenReference::link(&client, &subject, &self.references, new).await?;
+        Ok(History::new(new, registered::versions(&client, &subject, Depth::WithDeleted).await?))
+    }
+
+    /// Returns the histories from `--against` or `--git`, and the reports of changed files that could not be read.
+    pub(crate) async fn compare(
+        &self,
+        level: Option<Level>,
+        is_deep: bool,
+        note: fn(&str),
+    ) -> Result<(Vec<History>, Vec<SchemaReport>), Failure> {
+        let search =
+            self.sources.search(self.given().first().and_then(SchemaSource::path), &self.exclusions.exclude)?;
+        let mut sources = self.given().to_vec();
+        if sources.is_empty() {
+            sources.extend(search.project.default_paths().into_iter().map(SchemaSource::Path));
         }
-        let new = self.sources.load(&self.source).await?;
-        let alone = |new: &LinkedSchema| History { new: new.clone(), earlier: VecDeque::new() };
-        let mut histories = new.iter().map(|(path, new)| (path.clone(), alone(new))).collect();
+        let (new, paths) = match &sources[..] {
+            [only] if self.git.is_none() => (self.sources.load(&search, only).await?, Vec::new()),
+            _ if !self.against.is_empty() => return Err(Exit::Usage.because("--against needs one file or folder")),
+            _ => self.load_paths(&search, &sources).await?,
+        };
+        new.omissions().iter().for_each(|line| note(line));
+        let mut comparison = Comparison::new(new, level, is_deep, note);
         for source in self.against.iter().rev() {
-            let older = self.sources.load(source).await?;
-            check_comparable(&new, &older)?;
-            prepend(&mut histories, older, depth);
+            comparison.against(self.sources.load(&search, source).await?)?;
         }
         if let Some(revision) = &self.git {
-            self.prepend_commits(&mut histories, revision, depth)?;
+            comparison.against_git(&search, revision, &paths)?;
         }
-        Ok(histories.into_values().collect())
+        Ok(comparison.finish())
     }
 
-    pub(crate) async fn in_subject(
+    async fn load_paths(
         &self,
-        client: &RegistryClient,
-        subject: &SubjectName,
-        mut new: LinkedSchema,
-        depth: Depth,
-    ) -> Result<History, Failure> {
-        if !self.references.is_empty() {
-            new = registered::link(client, new.own, self.references.clone(), Some(&subject.to_string())).await?;
+        search: &Search,
+        sources: &[SchemaSource],
+    ) -> Result<(SchemaSet, Vec<PathBuf>), Failure> {
+        let (mut all, mut paths) = (SchemaSet::default(), Vec::new());
+        for source in sources {
+            let path =
+                source.path().ok_or_else(|| Exit::Usage.because("--git and several sources need files or folders"))?;
+            if path.as_os_str() == "-" {
+                return Err(Exit::Usage.because("stdin has no history; use --against git:REVISION:PATH"));
+            }
+            all.absorb(path, self.sources.load(search, source).await?)?;
+            paths.push(path.to_owned());
         }
-        Ok(History { new, earlier: registered::versions(client, subject, depth).await?.into() })
-    }
-
-    fn prepend_commits(&self, histories: &mut Histories, revision: &str, depth: Depth) -> Result<(), Failure> {
-        let (SchemaSource::Path(path) | SchemaSource::Git { path, .. }) = &self.source else {
-            return Err(Exit::Usage.because("--git needs a file or a folder"));
-        };
-        if path.as_os_str() == "-" {
-            return Err(Exit::Usage.because("stdin has no history; use --against git:REVISION:PATH"));
-        }
-        prepend(histories, self.sources.at_revision(revision, path)?, depth);
-        if depth == Depth::Latest {
-            return Ok(());
-        }
-        for older in self.sources.git_history(revision, path)? {
-            let mut older = older?;
-            older.retain(|path, _| histories.contains_key(path));
-            prepend(histories, older, depth);
-        }
-        // An old commit cannot be repaired, and no registry has accepted its invalid schema.
-        let warn = |failure: &Failure| note(&format!("warning: left out: {failure}"));
-        for history in histories.values_mut() {
-            history.earlier.retain(|old| old.parsed().inspect_err(warn).is_ok());
-        }
-        Ok(())
-    }
-}
-
-fn prepend(histories: &mut Histories, older: SchemaSet, depth: Depth) {
-    for (path, old) in older {
-        let Some(History { earlier, .. }) = histories.get_mut(&path) else {
-            note(&format!("warning: {} is removed or moved, and is not compared", old.own.label));
-            continue;
-        };
-        if earlier.front().is_none_or(|next| depth != Depth::Latest && !next.has_texts_of(&old)) {
-            earlier.push_front(old);
-        }
+        Ok((all, paths))
     }
 }

@@ -1,5 +1,4 @@
-//! What `check` and `lint` share. `registrar_formats::review` judges; `sources` finds the schemas.
+//! The flags that `check`, `lint` and `push` share. `registrar_sources::review` does the work.
 
 pub(crate) mod history;
 pub(crate) mod report;
-pub(crate) mod verdict;

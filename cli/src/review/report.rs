@@ -1,104 +1,75 @@
-//! What `check` and `lint` found, for people, for scripts and for GitHub.
+//! How findings are printed.
 
 use crate::failure::{Exit, Failure};
-use crate::output::{Output, lines};
-use clap::ValueEnum;
-use serde::Serialize;
-use serde_json::json;
+use crate::output::{Output, note, write_unescaped};
+use clap::{Args, ColorChoice, ValueEnum};
+use registrar_sources::review::{SchemaReport, Style};
+use serde_json::{Value, json};
+use std::io::IsTerminal;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum ReportFormat {
+enum ReportFormat {
     Text,
     Github,
 }
 
-#[derive(Default, Serialize)]
-pub(crate) struct SchemaReport {
-    pub(crate) source: String,
-    pub(crate) verdict: &'static str,
-    pub(crate) level: Option<&'static str>,
-    pub(crate) upgrade: Option<UpgradeOrder>,
-    pub(crate) findings: Vec<Finding>,
+#[derive(Debug, Args)]
+pub(crate) struct ReportFlags {
+    /// With github, findings are annotations of a workflow run
+    #[arg(long, default_value = "text", conflicts_with = "output")]
+    format: ReportFormat,
+    #[arg(long, value_name = "WHEN", default_value = "auto")]
+    #[arg(help = "With auto, a terminal gets colours unless NO_COLOR is set")]
+    color: ColorChoice,
+    /// Print only findings and warnings
+    #[arg(long, short)]
+    pub(crate) quiet: bool,
 }
 
-#[derive(Default, Serialize)]
-pub(crate) struct Finding {
-    pub(crate) kind: &'static str,
-    pub(crate) path: Option<String>,
-    pub(crate) field: Option<String>,
-    pub(crate) against: Option<String>,
-    pub(crate) direction: Option<&'static str>,
-    pub(crate) message: String,
-    pub(crate) remedy: Option<String>,
+pub(crate) fn is_coloured(choice: ColorChoice) -> bool {
+    match choice {
+        ColorChoice::Auto => {
+            std::io::stdout().is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|set| set.is_empty())
+        }
+        choice => choice == ColorChoice::Always,
+    }
 }
 
-#[derive(Clone, Copy, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub(crate) enum UpgradeOrder {
-    Any,
-    ConsumersFirst,
-    ProducersFirst,
-    None,
+/// Prints lines that are safe for a terminal already, and keeps their colours.
+pub(crate) fn print_lines(lines: impl IntoIterator<Item = String>) -> Result<(), Failure> {
+    let text: String = lines.into_iter().map(|line| line + "\n").collect();
+    write_unescaped(text.as_bytes())
 }
 
-impl UpgradeOrder {
-    fn sentence(self) -> &'static str {
-        match self {
-            Self::Any => "Upgrade consumers and producers in any order.",
-            Self::ConsumersFirst => "Upgrade consumers first, then producers.",
-            Self::ProducersFirst => "Upgrade producers first, then consumers once they have read all old records.",
-            Self::None => "No order of upgrades is safe: change the schema, or use a new topic.",
+fn only_warnings(line: &str) {
+    if line.starts_with("warning:") {
+        note(line);
+    }
+}
+
+impl ReportFlags {
+    pub(crate) fn style(&self) -> Style {
+        match self.format {
+            ReportFormat::Github => Style::Github,
+            ReportFormat::Text if is_coloured(self.color) => Style::Coloured,
+            ReportFormat::Text => Style::Plain,
         }
     }
-}
 
-impl Finding {
-    fn lines(&self) -> Vec<String> {
-        let parts = [
-            Some(self.kind.to_owned()),
-            self.path.as_ref().map(|path| format!(" at {path}")),
-            self.field.as_ref().map(|field| format!(" ({field})")),
-            self.against.as_ref().map(|old| format!(", against {old}")),
-            self.direction.map(|direction| format!(", {direction}")),
-        ];
-        let details = std::iter::once(&self.message).chain(&self.remedy).map(|line| format!("  {line}"));
-        std::iter::once(parts.into_iter().flatten().collect()).chain(details).collect()
-    }
-}
-
-impl SchemaReport {
-    pub(crate) fn invalid(source: &str, why: &impl ToString) -> Self {
-        let findings = vec![Finding { kind: "INVALID_SCHEMA", message: why.to_string(), ..Finding::default() }];
-        Self { source: source.to_owned(), verdict: "invalid", findings, ..Self::default() }
+    pub(crate) fn note(&self) -> fn(&str) {
+        if self.quiet { only_warnings } else { note }
     }
 
-    fn lines(&self, format: ReportFormat) -> Vec<String> {
-        let level = self.level.map(|level| format!(" ({level})")).unwrap_or_default();
-        // GitHub would obey the name of a file that starts with `::`.
-        let start = if format == ReportFormat::Github { "checked " } else { "" };
-        let mut all = vec![format!("{start}{}: {}{level}", self.source, self.verdict)];
-        for finding in &self.findings {
-            match format {
-                ReportFormat::Text => all.extend(finding.lines().iter().map(|line| format!("  {line}"))),
-                ReportFormat::Github => all.push(self.annotation(finding)),
-            }
+    /// Prints the reports, and fails if one has a finding.
+    pub(crate) fn conclude(&self, reports: &[SchemaReport], output: Output) -> Result<(), Failure> {
+        let shown = reports.iter().filter(|report| !self.quiet || !report.findings.is_empty());
+        match output {
+            Output::Json => output.show(&shown.map(|report| json!(report)).collect::<Value>(), "")?,
+            Output::Table => print_lines(shown.flat_map(|report| report.lines(self.style())))?,
         }
-        all.extend(self.upgrade.map(|order| format!("  {}", order.sentence())));
-        all
-    }
-
-    fn annotation(&self, finding: &Finding) -> String {
-        let escaped = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
-        let file = escaped(self.source.trim_start_matches("./")).replace(':', "%3A").replace(',', "%2C");
-        format!("::error file={file},title={}::{}", finding.kind, escaped(&finding.lines().join("\n")))
-    }
-}
-
-/// Prints the reports, and fails if one has a finding.
-pub(crate) fn conclude(reports: &[SchemaReport], format: ReportFormat, output: Output) -> Result<(), Failure> {
-    output.show(&json!(reports), &lines(reports.iter().flat_map(|report| report.lines(format))))?;
-    match reports.iter().filter(|report| !report.findings.is_empty()).count() {
-        0 => Ok(()),
-        failed => Err(Exit::Finding.because(format!("schemas with findings: {failed} of {}", reports.len()))),
+        match reports.iter().filter(|report| !report.findings.is_empty()).count() {
+            0 => Ok(()),
+            failed => Err(Exit::Finding.because(format!("schemas with findings: {failed} of {}", reports.len()))),
+        }
     }
 }

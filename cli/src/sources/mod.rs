@@ -1,27 +1,18 @@
-//! Where `check`, `lint`, `diff` and `inspect` find schemas: files, folders, git revisions and registries.
+//! How commands name schemas: files, folders, git revisions and registries. `registrar_sources` finds and reads them.
 
-mod git;
-mod imports;
 mod names;
-pub(crate) mod registered;
-mod text;
-mod tree;
 
-pub(crate) use names::{SubjectName, VersionName, parse_reference};
-pub(crate) use text::{LinkedSchema, SchemaText, TypeFlag};
+pub(crate) use names::{SubjectName, VersionName, parse_reference, parse_version};
 
 use crate::client::ServerFlags;
-use crate::failure::{Exit, Failure};
+use crate::failure::Failure;
 use clap::Args;
-use git::Repository;
-use imports::ImportFinder;
-use registrar_api::SchemaString;
-use registrar_client::{Call, calls};
-use std::collections::BTreeMap;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use registrar_client::calls;
+use registrar_model::SchemaType;
+use registrar_sources::{Glob, LinkedSchema, Project, SchemaSet, Search, registered};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
-use text::type_by_extension;
-use tree::{FileTree, real_path, without_dots};
 
 pub(crate) const SOURCE_HELP: &str =
     "A file, a folder, - for stdin, git:REVISION:PATH, subject:NAME[@VERSION] or id:NUMBER";
@@ -34,18 +25,34 @@ pub(crate) enum SchemaSource {
     Id(u32),
 }
 
-/// The schemas of a folder by their paths in it. A single schema has the empty path.
-pub(crate) type SchemaSet = BTreeMap<PathBuf, LinkedSchema>;
-
 #[derive(Debug, Args)]
 pub(crate) struct SourceFlags {
-    #[command(flatten)]
-    language: TypeFlag,
+    /// Language of a file; in a folder, the only language to read [default: by extension and content]
+    #[arg(long = "type", value_name = "TYPE", ignore_case = true, value_parser = type_parser())]
+    language: Option<SchemaType>,
     /// A further folder with files that the schemas import or refer to; may be repeated
     #[arg(long, short = 'I', value_name = "DIR")]
     include: Vec<PathBuf>,
+    /// The configuration of the tree [default: the nearest registrar.toml]
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+    /// Use this environment of registrar.toml
+    #[arg(long = "env", value_name = "NAME")]
+    environment: Option<String>,
     #[command(flatten)]
     pub(crate) server: ServerFlags,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ExcludeFlag {
+    /// Leave out the files and folders that match, such as 'drafts/**'; may be repeated
+    #[arg(long, value_name = "GLOB", value_parser = |text: &str| Glob::try_from(text.to_owned()))]
+    pub(crate) exclude: Vec<Glob>,
+}
+
+pub(crate) fn type_parser() -> impl TypedValueParser<Value = SchemaType> {
+    PossibleValuesParser::new(["avro", "protobuf", "json"])
+        .try_map(|name| SchemaType::parse(&name.to_uppercase()).ok_or("not a type"))
 }
 
 impl FromStr for SchemaSource {
@@ -58,8 +65,8 @@ impl FromStr for SchemaSource {
                 Self::Git { revision: revision.to_owned(), path: path.into() }
             }
             Some(("subject", rest)) => {
-                let (subject, version) = rest.rsplit_once('@').unwrap_or((rest, "latest"));
-                Self::Subject(subject.parse()?, version.parse()?)
+                let (subject, version) = parse_version(rest)?;
+                Self::Subject(subject, version)
             }
             Some(("id", id)) => Self::Id(id.parse().map_err(|_| "not id:NUMBER")?),
             _ => Self::Path(text.into()),
@@ -67,95 +74,38 @@ impl FromStr for SchemaSource {
     }
 }
 
-impl SourceFlags {
-    /// Returns at least one schema, so that a mistyped path does not pass a check.
-    pub(crate) async fn load(&self, source: &SchemaSource) -> Result<SchemaSet, Failure> {
-        let (found, path) = match source {
-            SchemaSource::Subject(subject, version) => {
-                return self
-                    .fetch(calls::version(subject, version).read_as(), format!("subject:{subject}@{version}"))
-                    .await;
-            }
-            SchemaSource::Id(id) => return self.fetch(calls::schema_by_id(*id), format!("id:{id}")).await,
-            SchemaSource::Path(path) if path.is_dir() => (self.folder(&FileTree::Disk, path, "")?, path),
-            SchemaSource::Path(path) => {
-                return self.file(&FileTree::Disk, path, SchemaText::read(path, self.language)?);
-            }
-            SchemaSource::Git { revision, path } => (self.at_revision(revision, path)?, path),
-        };
-        if found.is_empty() {
-            return Err(format!("there is no .avsc, .proto or .json file at {}", path.display()).into());
+impl SchemaSource {
+    pub(crate) fn path(&self) -> Option<&Path> {
+        match self {
+            Self::Path(path) | Self::Git { path, .. } => Some(path),
+            Self::Subject(..) | Self::Id(_) => None,
         }
-        Ok(found)
-    }
-
-    pub(crate) async fn load_one(&self, source: &SchemaSource) -> Result<LinkedSchema, Failure> {
-        self.load(source)
-            .await?
-            .remove(Path::new(""))
-            .ok_or_else(|| Exit::Usage.because("give one schema, not a folder"))
-    }
-
-    /// Returns no schemas if the revision lacks the path.
-    pub(crate) fn at_revision(&self, revision: &str, path: &Path) -> Result<SchemaSet, Failure> {
-        self.in_repository(&Repository::around(&real_path(path)?)?, revision, path)
-    }
-
-    /// Returns the schemas at `path` in each commit up to `revision`, the newest first.
-    pub(crate) fn git_history(
-        &self,
-        revision: &str,
-        path: &Path,
-    ) -> Result<impl Iterator<Item = Result<SchemaSet, Failure>>, Failure> {
-        let real = real_path(path)?;
-        let repository = Repository::around(&real)?;
-        Ok(repository
-            .history(revision, &real)?
-            .into_iter()
-            .map(move |commit| self.in_repository(&repository, &commit, path)))
-    }
-
-    async fn fetch(&self, call: Call<SchemaString<'static>>, label: String) -> Result<SchemaSet, Failure> {
-        Ok([(PathBuf::new(), registered::fetch(&self.server.open().await?, call, label).await?)].into())
-    }
-
-    fn in_repository(&self, repository: &Repository, revision: &str, path: &Path) -> Result<SchemaSet, Failure> {
-        let (tree, origin) =
-            (FileTree::Git { repository, objects: repository.files(revision)? }, format!("git:{revision}:"));
-        let Some(text) = tree.read(&real_path(path)?)? else { return self.folder(&tree, path, &origin) };
-        let label = format!("{origin}{}", path.display());
-        self.file(&tree, path, SchemaText { label, schema_type: self.language.of(path)?, text })
-    }
-
-    fn file(&self, tree: &FileTree<'_>, path: &Path, text: SchemaText) -> Result<SchemaSet, Failure> {
-        let real = real_path(path)?;
-        Ok([(PathBuf::new(), self.finder(tree, real.parent().unwrap_or(&real))?.link(&real, text)?)].into())
-    }
-
-    fn folder(&self, tree: &FileTree<'_>, path: &Path, origin: &str) -> Result<SchemaSet, Failure> {
-        let root = real_path(path)?;
-        let (mut finder, mut found) = (self.finder(tree, &root)?, SchemaSet::new());
-        let is_wanted =
-            |file: &PathBuf| self.language.schema_type.is_none_or(|only| type_by_extension(file) == Some(only));
-        for file in tree.schemas_below(&root)?.into_iter().filter(is_wanted) {
-            let (real, label) = (root.join(&file), format!("{origin}{}", without_dots(&path.join(&file)).display()));
-            let text = tree.read(&real)?.ok_or_else(|| format!("{label} is no file"))?;
-            let own = SchemaText { label, schema_type: self.language.of(&file)?, text };
-            found.insert(file, finder.link(&real, own)?);
-        }
-        Ok(found)
-    }
-
-    fn finder<'a>(&self, tree: &'a FileTree<'a>, root: &Path) -> Result<ImportFinder<'a>, Failure> {
-        let roots = std::iter::once(root).chain(self.include.iter().map(PathBuf::as_path));
-        Ok(ImportFinder::new(tree, roots.map(real_path).collect::<Result<_, _>>()?))
     }
 }
 
-/// Refuses to compare a folder with one schema, since no path of one would match the other.
-pub(crate) fn check_comparable(one: &SchemaSet, other: &SchemaSet) -> Result<(), Failure> {
-    if one.contains_key(Path::new("")) == other.contains_key(Path::new("")) {
-        return Ok(());
+impl SourceFlags {
+    /// Returns the search with the configuration that holds for the path `near`.
+    pub(crate) fn search(&self, near: Option<&Path>, exclude: &[Glob]) -> Result<Search, Failure> {
+        let near = near.unwrap_or(Path::new("."));
+        let mut project = Project::find(self.config.as_deref(), near, self.environment.as_deref())?;
+        project.exclude(exclude);
+        Ok(Search { language: self.language, include: self.include.clone(), project })
     }
-    Err(Exit::Usage.because("a folder can only be compared with a folder"))
+
+    /// Returns at least one schema, so that a mistyped path does not pass a check.
+    pub(crate) async fn load(&self, search: &Search, source: &SchemaSource) -> Result<SchemaSet, Failure> {
+        let (call, label) = match source {
+            SchemaSource::Path(path) => return search.on_disk(path)?.filled(path),
+            SchemaSource::Git { revision, path } => return search.at_revision(revision, path)?.filled(path),
+            SchemaSource::Subject(subject, version) => {
+                (calls::version(subject, version).read_as(), format!("subject:{subject}@{version}"))
+            }
+            SchemaSource::Id(id) => (calls::schema_by_id(*id), format!("id:{id}")),
+        };
+        registered::fetch(&self.server.open().await?, call, label).await.map(SchemaSet::of)
+    }
+
+    pub(crate) async fn load_one(&self, source: &SchemaSource) -> Result<LinkedSchema, Failure> {
+        self.load(&self.search(source.path(), &[])?, source).await?.into_one()
+    }
 }

@@ -1,6 +1,6 @@
 //! Subjects, versions and references as arguments.
 
-use registrar_api::SchemaReference;
+use registrar_sources::push::GivenReference;
 use serde::Serialize;
 use std::fmt;
 use std::num::NonZeroU32;
@@ -36,17 +36,20 @@ impl FromStr for VersionName {
     }
 }
 
-/// Reads `NAME=SUBJECT@VERSION`.
-pub(crate) fn parse_reference(text: &str) -> Result<SchemaReference<'static>, &'static str> {
-    const FORM: &str = "not NAME=SUBJECT@VERSION";
+/// Reads `SUBJECT` or `SUBJECT@VERSION`.
+pub(crate) fn parse_version(text: &str) -> Result<(SubjectName, VersionName), &'static str> {
+    let (subject, version) = text.rsplit_once('@').unwrap_or((text, "latest"));
+    Ok((subject.parse()?, version.parse()?))
+}
+
+/// Reads `NAME=SUBJECT[@VERSION]`.
+pub(crate) fn parse_reference(text: &str) -> Result<GivenReference, &'static str> {
+    const FORM: &str = "not NAME=SUBJECT[@VERSION]";
     let (name, target) = text.split_once('=').ok_or(FORM)?;
-    let (subject, version) = target.rsplit_once('@').ok_or(FORM)?;
+    let (subject, version) = target.rsplit_once('@').unwrap_or((target, "latest"));
     let SubjectName(subject) = subject.parse()?;
-    Ok(SchemaReference {
-        name: name.to_owned().into(),
-        subject: subject.into(),
-        version: version.parse().map_err(|_| FORM)?,
-    })
+    let version = if version == "latest" { None } else { Some(version.parse().map_err(|_| FORM)?) };
+    Ok(GivenReference { name: name.to_owned(), subject, version })
 }
 
 impl fmt::Display for SubjectName {

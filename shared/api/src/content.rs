@@ -3,7 +3,7 @@
 
 #[cfg(feature = "schemars")]
 use crate::describe::choice;
-use crate::read::or_default;
+use crate::read::{latest, or_default, or_latest};
 use crate::{Entries, Text};
 use registrar_model::{self as model, JavaString};
 use serde::{Deserialize, Serialize};
@@ -22,6 +22,7 @@ pub struct SchemaReference<'a> {
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "str::is_empty")]
     pub subject: Text<'a>,
     /// The version of the schema in that subject; -1 in a request means the latest.
+    #[serde(default = "latest", deserialize_with = "or_latest")]
     #[cfg_attr(feature = "schemars", schemars(range(min = -1)))]
     pub version: i32,
 }

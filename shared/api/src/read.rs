@@ -10,6 +10,15 @@ pub(crate) fn or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Defaul
     Option::deserialize(input).map(Option::unwrap_or_default)
 }
 
+/// Reads the version of a reference. Some registries store none, or `null`, for the latest.
+pub(crate) fn or_latest<'de, D: Deserializer<'de>>(input: D) -> Result<i32, D::Error> {
+    Ok(Option::deserialize(input)?.unwrap_or_else(latest))
+}
+
+pub(crate) fn latest() -> i32 {
+    -1
+}
+
 /// Tells `null` from a missing member.
 pub(crate) fn present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(input: D) -> Result<Option<T>, D::Error> {
     T::deserialize(input).map(Some)

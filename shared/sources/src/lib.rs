@@ -1,1 +1,26 @@
-//! Schema files as teams keep them.
+//! Schema files as teams keep them. Results are values, which the caller prints.
+//!
+//! A [`Search`] finds the schemas at a path: `tree` has the files of the disk or of a git revision, `input` turns a file into
+//! schemas, `imports` links them, and `project` is `registrar.toml`. [`review`] compares them with earlier versions, [`push`]
+//! registers them, and [`pull`] writes registered ones as files.
+
+mod git;
+mod imports;
+mod init;
+mod input;
+mod layout;
+mod project;
+pub mod pull;
+pub mod push;
+pub mod registered;
+pub mod review;
+mod search;
+mod subjects;
+mod text;
+mod tree;
+
+pub use init::first_project_file;
+pub use input::{EXTENSIONS, MAX_FILE_BYTES};
+pub use project::{Glob, PROJECT_FILE, Project};
+pub use search::{Key, SchemaSet, Search, read_alone};
+pub use text::{LinkedSchema, SchemaText};

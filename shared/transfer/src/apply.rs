@@ -4,7 +4,7 @@ use crate::api::{Api, live_versions};
 use crate::finding::Finding;
 use crate::inventory::{Inventory, SettingKind, shown};
 use crate::order::waves;
-use crate::sources::folder::{self, FolderIds};
+use crate::sources::folder::{self, FolderIds, ReadSchema};
 use crate::version::{StoredVersion, VersionKey};
 use crate::{config, soundness};
 use registrar_client::calls::{self, Setting};
@@ -20,8 +20,8 @@ pub struct SchemaFolder(Inventory);
 
 impl SchemaFolder {
     /// Reads a folder for each subject, with files such as `v1.avsc`.
-    pub fn read(path: &Path) -> Result<Self, Failure> {
-        Ok(Self(folder::read(path, FolderIds::Unused)?))
+    pub fn read(path: &Path, read_schema: ReadSchema) -> Result<Self, Failure> {
+        Ok(Self(folder::read(path, FolderIds::Unused(read_schema))?))
     }
 }
 
@@ -86,6 +86,24 @@ impl<'a> Application<'a> {
         let mut plan: Vec<_> = configs.into_iter().chain(versions).flatten().collect();
         plan.sort_by(|left, right| left.subject.cmp(&right.subject));
         Ok(plan)
+    }
+
+    /// Returns a line for each subject whose last file equals a version before the latest, as after a revert. Call it after `plan`.
+    pub async fn older(&self) -> Result<Vec<Finding>, Failure> {
+        let applied = self.folder.versions.keys().filter(|key| is_applied(self.folder, key));
+        let last: BTreeMap<_, _> = applied.map(|key| (&key.subject, key)).collect();
+        let known: Vec<_> =
+            last.into_values().filter_map(|key| Some((key, *self.numbers.borrow().get(key)?))).collect();
+        let compare = async |(key, number): (&VersionKey, u32)| {
+            let latest =
+                self.api.numbers(live_versions(&key.subject)).await?.pop_last().filter(|&latest| latest > number);
+            let message = |latest| format!("v{} equals version {number}, but the latest stays {latest}", key.number);
+            Ok(latest.map(|latest| Finding::new("older", &key.subject, message(latest))))
+        };
+        let mut older: Vec<_> =
+            self.api.workers.each("comparing", known, compare).await?.into_iter().flatten().collect();
+        older.sort();
+        Ok(older)
     }
 
     fn missing(&self) -> Vec<Vec<&VersionKey>> {

@@ -68,6 +68,11 @@ pub(super) fn index_of(path: &str) -> Option<usize> {
     INDEX.get(path).copied()
 }
 
+/// The declarations of a file that may be imported without a reference, such as `google/type/date.proto`.
+pub fn built_in_text(path: &str) -> Option<&'static str> {
+    index_of(path).and_then(|index| TEXTS.get(index)).map(|(_, text)| *text)
+}
+
 /// The built-in file of this path.
 pub(super) fn file(path: &str) -> Option<&'static File> {
     index_of(path).and_then(|index| FILES.get(index))

@@ -44,6 +44,7 @@ mod type_name;
 mod wire;
 mod without_extensions;
 
+pub use built_in::built_in_text;
 pub use compat::{MAX_OPEN, MAX_WORK};
 pub use editions::{refuse_edition, text_without_features};
 pub use findings::Report;

@@ -3,7 +3,7 @@
 use crate::config;
 use crate::entries::{self, EntryKey, EntryKind};
 use crate::files::{self, at, checksum};
-use crate::inventory::{Inventory, SettingKind, scope_of, shown};
+use crate::inventory::{Inventory, LEVEL, SettingKind, scope_of, shown};
 use crate::version::{Content, StoredReference, StoredState, StoredVersion, VersionKey};
 use registrar_formats::json_text::indented;
 use registrar_model::Subject;
@@ -51,11 +51,17 @@ struct VersionDetails {
 }
 
 /// Whether the reader of a folder uses its ids.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy)]
 pub(crate) enum FolderIds {
     Required,
-    Unused,
+    /// People edit such a folder, so its files may be in any form that this function reads.
+    Unused(ReadSchema),
 }
+
+/// Returns the name of the language and the text of the schema in a file.
+pub type ReadSchema = fn(&Path) -> Result<(&'static str, String), String>;
+
+const OTHER_LAYOUT: &str = "`registrar push` registers files in any other layout";
 
 /// Writes a folder. With `replaces`, the files of an earlier export are removed; all other files stay.
 pub(crate) fn write(inventory: &Inventory, root: &Path, replaces: bool) -> Result<(), String> {
@@ -150,9 +156,13 @@ pub(crate) fn read(root: &Path, ids: FolderIds) -> Result<Inventory, String> {
             if let Some(scope) = seen.replace(scope) {
                 return Err(at(&path)(format!("another folder has the subject {}", shown(&scope))));
             }
-        } else if type_of(&path).is_some() {
-            return Err(at(&path)("a schema belongs into the folder of its subject, as in orders-value/v1.avsc"));
+        } else if is_schema(&path) {
+            let why = "a schema belongs into the folder of its subject, as in orders-value/v1.avsc";
+            return Err(at(&path)(format!("{why}; {OTHER_LAYOUT}")));
         }
+    }
+    if matches!(ids, FolderIds::Unused(_)) && inventory.scopes().is_empty() && inventory.highest_ids.is_empty() {
+        return Err(at(root)(format!("it has no file such as orders-value/v1.avsc; {OTHER_LAYOUT}")));
     }
     Ok(inventory)
 }
@@ -161,7 +171,12 @@ fn read_manifest(path: &Path) -> Result<Manifest, String> {
     if !path.exists() {
         return Ok(Manifest::default());
     }
-    let manifest: Manifest = serde_json::from_str(&files::read(path)?).map_err(at(path))?;
+    let mut manifest: Manifest = serde_json::from_str(&files::read(path)?).map_err(at(path))?;
+    // A registry takes a level in any case, and answers in capitals.
+    let config = manifest.settings.get_mut(&SettingKind::Config);
+    if let Some(Value::String(level)) = config.and_then(|config| config.get_mut(LEVEL)) {
+        level.make_ascii_uppercase();
+    }
     let mut members = manifest.settings.get(&SettingKind::Config).and_then(Value::as_object).into_iter().flatten();
     if let Some((name, _)) = members.find(|(name, _)| !config::MEMBERS.contains(&name.as_str())) {
         return Err(at(path)(format!("config has no member {name}, but {}", config::MEMBERS.join(", "))));
@@ -186,26 +201,28 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
     }
     for file in entries(folder)?.iter().filter(|file| **file != path) {
         if file.is_dir() {
-            return Err(at(file)("the folder of a subject has no folders"));
+            return Err(at(file)(format!("the folder of a subject has no folders; {OTHER_LAYOUT}")));
         }
-        let schema_type = match type_of(file) {
-            Some(known) => known,
-            None if number_of(file).is_some() => return Err(at(file)("a version ends in .avsc, .proto or .json")),
+        let number = match number_of(file) {
+            _ if file.as_os_str().as_encoded_bytes().ends_with(b"~") => continue,
+            Some(number) => number,
+            None if is_schema(file) => {
+                return Err(at(file)(format!("name the file by its version, as in v1.avsc; {OTHER_LAYOUT}")));
+            }
             None => continue,
         };
-        let number = number_of(file).ok_or_else(|| at(file)("name the file by its version, as in v1.avsc"))?;
+        let (schema_type, text) = match (ids, type_of(file)) {
+            (FolderIds::Unused(read), _) => read(file)?,
+            (FolderIds::Required, Some(known)) => (known, files::read(file)?),
+            (FolderIds::Required, None) => return Err(at(file)("a version ends in .avsc, .proto or .json")),
+        };
         let VersionDetails { id, guid, deleted, state, references, metadata, rule_set } =
             versions.remove(&number).unwrap_or_default();
         let id = id
-            .or((ids == FolderIds::Unused).then_some(0))
+            .or(matches!(ids, FolderIds::Unused(_)).then_some(0))
             .ok_or_else(|| at(&path)(format!("version {number} has no id")))?;
-        let content = Content {
-            schema_type: schema_type.to_owned(),
-            references,
-            metadata,
-            rule_set,
-            schema: files::read(file)?.into(),
-        };
+        let content =
+            Content { schema_type: schema_type.to_owned(), references, metadata, rule_set, schema: text.into() };
         let version = StoredVersion { id, guid, deleted, state, content };
         if inventory.insert(VersionKey::new(&scope, number), version).is_some() {
             return Err(at(file)("another file has this version"));
@@ -217,6 +234,11 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
 fn type_of(file: &Path) -> Option<&'static str> {
     let extension = file.extension()?;
     EXTENSIONS.into_iter().find_map(|(name, known)| (extension == known).then_some(name))
+}
+
+fn is_schema(file: &Path) -> bool {
+    let is_known = |known: &&str| file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case(known));
+    EXTENSIONS.iter().map(|(_, known)| known).chain(&["avdl", "avpr", "avro"]).any(is_known)
 }
 
 fn number_of(file: &Path) -> Option<u32> {

@@ -2,17 +2,21 @@
 
 use super::history::History;
 use super::report::{Finding, SchemaReport, UpgradeOrder};
-use crate::failure::Failure;
-use crate::output::note;
-use crate::sources::registered::Depth;
+use crate::registered::Depth;
+use registrar_client::Failure;
 use registrar_formats::review::{Direction, field_at, remedy};
 use registrar_formats::{MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, ProtobufRules, Schema, compatibility_with};
 use registrar_model::{Level, Policy};
 
+/// What a schema is judged by.
 #[derive(Clone, Copy)]
-pub(crate) struct CheckRules {
-    pub(crate) level: Level,
-    pub(crate) policy: Policy,
+pub struct CheckRules {
+    /// The directions, and how many versions count.
+    pub level: Level,
+    /// The policy for JSON Schema.
+    pub policy: Policy,
+    /// Takes a warning.
+    pub note: fn(&str),
 }
 
 impl CheckRules {
@@ -21,11 +25,17 @@ impl CheckRules {
     }
 
     /// Compares in both directions at every level, since the order of upgrades depends on both.
-    pub(crate) fn judge(self, history: &History) -> Result<SchemaReport, Failure> {
+    pub fn judge(self, history: &History) -> Result<SchemaReport, Failure> {
         let source = history.new.own.label.clone();
+        let level = Some(self.level.name());
+        // A registry returns a version that it has, whatever rules have come since.
+        if history.is_unchanged && history.new.parsed().is_ok_and(|one| one.validate(false).is_ok()) {
+            let upgrade = Some(UpgradeOrder::Any);
+            return Ok(SchemaReport { source, verdict: "compatible", level, upgrade, findings: Vec::new() });
+        }
         let new = match history.new.validated() {
             Ok(new) => new,
-            Err(error) => return Ok(SchemaReport::invalid(&source, &error)),
+            Err(error) => return Ok(SchemaReport::invalid(&history.new.own, &error)),
         };
         if history.earlier.is_empty() {
             return Ok(SchemaReport { source, verdict: "new", ..SchemaReport::default() });
@@ -46,7 +56,7 @@ impl CheckRules {
             [self.level.checks_backward().then_some(backward), self.level.checks_forward().then_some(forward)];
         let findings: Vec<_> = counted.into_iter().flatten().flatten().collect();
         let verdict = if findings.is_empty() { "compatible" } else { "incompatible" };
-        Ok(SchemaReport { source, verdict, level: Some(self.level.name()), upgrade, findings })
+        Ok(SchemaReport { source, verdict, level, upgrade, findings }.located_in(&history.new.own))
     }
 
     fn findings(self, reader: &Schema, writer: &Schema, direction: Direction, old: &str) -> Vec<Finding> {
@@ -70,7 +80,10 @@ impl CheckRules {
         let differences = compatibility_with(self.policy, ProtobufRules::default(), reader, writer);
         let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
         if differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES {
-            note(&format!("warning: the {name} comparison with {old} stops after {} differences", differences.len()));
+            (self.note)(&format!(
+                "warning: the {name} comparison with {old} stops after {} differences",
+                differences.len()
+            ));
         }
         let explained = differences.iter().map(|one| Finding {
             path: Some(one.path.clone()),

@@ -1,0 +1,74 @@
+//! `registrar push`: registers a tree of schema files as it lies.
+
+use crate::failure::{Exit, Failure};
+use crate::flags::WorkerFlags;
+use crate::help::online;
+use crate::output::Output;
+use crate::review::report::{ReportFlags, print_lines};
+use crate::sources::{ExcludeFlag, SourceFlags};
+use clap::Args;
+use registrar_sources::push::{self, Action, PushOptions, Step};
+use serde_json::json;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar push proto --dry-run", "registrar push --env production"]))]
+pub(crate) struct Push {
+    /// Files and folders [default: the roots of registrar.toml, or .]
+    #[arg(value_name = "PATH")]
+    paths: Vec<PathBuf>,
+    /// Print the plan, and write nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Go on if a file equals a version that is not the latest, as after a revert
+    #[arg(long)]
+    allow_older: bool,
+    #[command(flatten)]
+    exclusions: ExcludeFlag,
+    #[command(flatten)]
+    report: ReportFlags,
+    #[command(flatten)]
+    workers: WorkerFlags,
+    #[command(flatten)]
+    sources: SourceFlags,
+}
+
+impl Push {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let search = self.sources.search(self.paths.first().map(PathBuf::as_path), &self.exclusions.exclude)?;
+        let paths = if self.paths.is_empty() { search.project.default_paths() } else { self.paths.clone() };
+        let (client, output) = (self.sources.server.open().await?, self.sources.server.output);
+        let parallel = self.workers.workers().0.get().into();
+        let options = PushOptions { parallel, allows_older: self.allow_older, note: self.report.note() };
+        let mut push = push::Push::new(&client, &search, &paths, options)?;
+        let mut plan = push.plan().await?;
+        let changes = plan.iter().filter(|step| step.is_change()).count();
+        let refused = plan.iter().filter(|step| step.action == Action::Refused).count();
+        let unchanged = plan.len() - changes - refused;
+        if matches!(output, Output::Table) {
+            let is_shown = |step: &&Step| !self.report.quiet || matches!(step.action, Action::Refused | Action::Older);
+            let summary = format!("changes: {changes}, unchanged: {unchanged}, refused: {refused}");
+            let steps = plan.iter().filter(is_shown).flat_map(|step| step.planned(self.report.style()));
+            print_lines(steps.chain((!self.report.quiet).then_some(summary)))?;
+        }
+        let done = match refused {
+            0 if self.dry_run => Ok(()),
+            0 => push.write(&mut plan).await,
+            _ => Err(Exit::Finding.because("nothing is written")),
+        };
+        let written: Vec<_> = plan.iter().filter_map(Step::written).collect();
+        let count = written.len();
+        match output {
+            Output::Table if self.report.quiet && done.is_ok() => {}
+            Output::Table => print_lines(written)?,
+            Output::Json => {
+                let answer = json!({"plan": plan, "changes": changes, "unchanged": unchanged, "refused": refused, "written": count});
+                output.show(&answer, "")?;
+            }
+        }
+        let partly = |why: Failure| {
+            why.exit.because(format!("{why}; {count} of {changes} changes are written, and another push goes on"))
+        };
+        if refused == 0 { done.map_err(partly) } else { done }
+    }
+}

@@ -1,0 +1,102 @@
+//! Files of a git revision, through the program `git`. The work tree is not touched.
+
+use registrar_client::{Exit, Failure};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, HashMap};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::rc::Rc;
+
+pub(crate) struct Repository {
+    pub(crate) top: PathBuf,
+    /// Contents by object id. Most files are the same in most revisions.
+    contents: RefCell<HashMap<String, Rc<[u8]>>>,
+}
+
+pub(crate) struct Blob {
+    pub(crate) id: String,
+    pub(crate) size: u64,
+    pub(crate) is_link: bool,
+}
+
+impl Repository {
+    /// Finds the repository of an absolute path, which need not exist any more.
+    pub(crate) fn around(path: &Path) -> Result<Self, Failure> {
+        let folder = path.ancestors().find(|folder| folder.is_dir()).unwrap_or(path);
+        let top = git(folder, &["rev-parse", "--show-toplevel"])?;
+        Ok(Self { top: top.trim_end_matches('\n').into(), contents: RefCell::default() })
+    }
+
+    /// Returns the merge base for `A...B`, and any other revision as it is.
+    fn resolve(&self, revision: &str) -> Result<String, Failure> {
+        let Some(sides) = revision.split_once("...") else { return Ok(revision.to_owned()) };
+        let [one, other] = <[&str; 2]>::from(sides).map(|side| if side.is_empty() { "HEAD" } else { side });
+        let base = git(&self.top, &["merge-base", "--end-of-options", one, other]);
+        let base = base.map_err(|why| format!("{revision} has no merge base; is the clone shallow? {why}"))?;
+        Ok(base.trim().to_owned())
+    }
+
+    /// Returns each file by its absolute path.
+    pub(crate) fn files(&self, revision: &str) -> Result<BTreeMap<PathBuf, Blob>, Failure> {
+        let listing = git(&self.top, &["ls-tree", "-r", "-l", "-z", "--end-of-options", &self.resolve(revision)?])?;
+        let file = |line: &str| {
+            let (head, path) = line.split_once('\t')?;
+            let [mode, "blob", id, size] = head.split_whitespace().collect::<Vec<_>>()[..] else { return None };
+            Some((self.top.join(path), Blob { id: id.to_owned(), size: size.parse().ok()?, is_link: mode == "120000" }))
+        };
+        Ok(listing.split('\0').filter_map(file).collect())
+    }
+
+    pub(crate) fn content(&self, blob: &Blob) -> Result<Rc<[u8]>, Failure> {
+        if let Some(content) = self.contents.borrow().get(&blob.id) {
+            return Ok(Rc::clone(content));
+        }
+        let content = Rc::from(output(&self.top, &["cat-file", "blob", &blob.id])?);
+        self.contents.borrow_mut().insert(blob.id.clone(), Rc::clone(&content));
+        Ok(content)
+    }
+
+    /// Returns the commits up to `revision` that change one of `paths` or a schema that it may use, the newest first.
+    pub(crate) fn history(&self, revision: &str, paths: &[PathBuf]) -> Result<Vec<String>, Failure> {
+        if git(&self.top, &["rev-parse", "--is-shallow-repository"])?.trim() == "true" {
+            return Err(Exit::Usage.because("a shallow clone lacks the earlier versions; run `git fetch --unshallow`"));
+        }
+        let schemas = ["av*", "proto", "json", "y*ml"].map(|extension| format!(":(icase)*.{extension}"));
+        let paths: Vec<_> = paths.iter().map(|path| format!(":(literal){}", path.display())).chain(schemas).collect();
+        let revision = self.resolve(revision)?;
+        let mut list = vec!["rev-list", "--first-parent", "--abbrev-commit", "--end-of-options", &revision, "--"];
+        list.extend(paths.iter().map(String::as_str));
+        Ok(git(&self.top, &list)?.lines().map(str::to_owned).collect())
+    }
+}
+
+/// Returns the files and folders below `folder` that git ignores. Outside a repository there are none, and so in a folder that is
+/// ignored as a whole, since the user has named it.
+pub(crate) fn ignored(folder: &Path) -> Vec<PathBuf> {
+    let listing = git(folder, &["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"]);
+    if listing.is_err() || git(folder, &["check-ignore", "-q", "."]).is_ok() {
+        return Vec::new();
+    }
+    listing.iter().flat_map(|all| all.split_terminator('\0')).map(|path| folder.join(path)).collect()
+}
+
+/// Returns the object id that git gives or would give a file.
+pub(crate) fn object_id(file: &Path) -> Result<String, Failure> {
+    let folder = file.parent().unwrap_or(file);
+    Ok(git(folder, &["hash-object", "--", &file.to_string_lossy()])?.trim().to_owned())
+}
+
+fn git(folder: &Path, arguments: &[&str]) -> Result<String, Failure> {
+    Ok(String::from_utf8_lossy(&output(folder, arguments)?).into_owned())
+}
+
+fn output(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, Failure> {
+    // In a hook these variables would make git take `folder` for the top of the work tree.
+    let mut command = Command::new("git");
+    command.current_dir(folder).env_remove("GIT_DIR").env_remove("GIT_WORK_TREE").env_remove("GIT_INDEX_FILE");
+    let done = command.args(arguments).output().map_err(|error| format!("cannot run git: {error}"))?;
+    if !done.status.success() {
+        return Err(format!("git: {}", String::from_utf8_lossy(&done.stderr).trim()).into());
+    }
+    Ok(done.stdout)
+}

@@ -1,0 +1,238 @@
+//! Reads schema files, and finds the files that they use. A name without a file is left to the parser, which says where it is used.
+
+use crate::input::{self, EXTENSIONS, Reason, Syntax};
+use crate::project::Project;
+use crate::text::{LinkedSchema, SchemaText, SourceFile};
+use crate::tree::{Content, FileTree, unreadable, without_dots};
+use percent_encoding::percent_decode_str;
+use registrar_client::{Exit, Failure};
+use registrar_formats::NamedText;
+use registrar_model::SchemaType;
+use std::collections::{HashMap, HashSet};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+pub(crate) type Schemas = Vec<Rc<SchemaText>>;
+
+pub(crate) struct Reader<'a> {
+    pub(crate) tree: &'a FileTree<'a>,
+    project: &'a Project,
+    /// What labels begin with, such as `git:main:`.
+    origin: String,
+    /// The first root as the user wrote it.
+    shown: PathBuf,
+    /// The folder of the source, then the other folders with imports.
+    pub(crate) roots: Vec<PathBuf>,
+    files: HashMap<(PathBuf, Reason), Schemas>,
+    /// The definitions of each Avro name and `$id`; read at the first need.
+    definitions: Option<HashMap<String, Vec<Definition>>>,
+}
+
+struct Definition {
+    schema: Rc<SchemaText>,
+    root: usize,
+    is_nested: bool,
+}
+
+/// A schema that another one uses, directly or not.
+#[derive(Clone)]
+pub(crate) struct Import {
+    /// The name of the reference, as seen from the schema at the top.
+    pub(crate) name: String,
+    pub(crate) schema: Rc<SchemaText>,
+}
+
+impl<'a> Reader<'a> {
+    pub(crate) fn new(
+        tree: &'a FileTree<'a>,
+        project: &'a Project,
+        origin: &str,
+        shown: &Path,
+        roots: Vec<PathBuf>,
+    ) -> Self {
+        let (origin, shown) = (origin.to_owned(), shown.to_owned());
+        Self { tree, project, origin, shown, roots, files: HashMap::new(), definitions: None }
+    }
+
+    pub(crate) fn label(&self, path: &Path) -> String {
+        let below = self.roots.first().and_then(|root| path.strip_prefix(root).ok()).map(|rest| self.shown.join(rest));
+        let near = || Some(path.strip_prefix(std::env::current_dir().ok()?).ok()?.to_owned());
+        format!("{}{}", self.origin, without_dots(&below.or_else(near).unwrap_or_else(|| path.to_owned())).display())
+    }
+
+    /// Returns the schemas of a file with a known extension.
+    pub(crate) fn read(&mut self, path: &Path, reason: Reason) -> io::Result<Schemas> {
+        let key = (path.to_owned(), reason);
+        if let Some(known) = self.files.get(&key) {
+            return Ok(known.clone());
+        }
+        let schemas = match self.tree.read(path)? {
+            Content::Header(_) if reason == Reason::Found => Vec::new(),
+            content => {
+                let file = SourceFile { path: path.to_owned(), label: self.label(path), text: content.into_text() };
+                self.schemas_of(file, reason).map_err(|failure| io::Error::other(failure.message))?
+            }
+        };
+        self.files.insert(key, schemas.clone());
+        Ok(schemas)
+    }
+
+    pub(crate) fn schemas_of(&self, file: SourceFile, reason: Reason) -> Result<Schemas, Failure> {
+        let told = if let Reason::Named(told) = reason { told } else { None };
+        let unknown = || Exit::Usage.because(format!("{} is no {EXTENSIONS} file; give --type", file.label));
+        let syntax = Syntax::of(&file.path).or(told.map(Syntax::of_language)).ok_or_else(unknown)?;
+        let converted =
+            input::convert(&file.path, syntax, &file.text, reason, &|user, name| self.idl_import(user, name));
+        let file = Rc::new(file);
+        let schema = |member: Option<String>, schema_type, text, fault| {
+            let label = member.as_ref().map_or_else(|| file.label.clone(), |name| format!("{}#{name}", file.label));
+            Rc::new(SchemaText {
+                file: Some(Rc::clone(&file)),
+                member,
+                fault,
+                ..SchemaText::new(label, schema_type, text)
+            })
+        };
+        Ok(match converted {
+            Ok(all) => all.into_iter().map(|one| schema(one.member, one.schema_type, one.text, None)).collect(),
+            Err(why) => vec![schema(None, syntax.language(), file.text.clone(), Some(why))],
+        })
+    }
+
+    fn idl_import(&self, user: &Path, name: &str) -> Result<(PathBuf, String), String> {
+        let folders = user.parent().into_iter().chain(self.roots.iter().map(PathBuf::as_path));
+        let path = folders.map(|folder| without_dots(&folder.join(name))).find(|path| self.tree.has(path));
+        let path = path.ok_or("there is no such file; --include names further folders")?;
+        self.tree.read(&path).map(|content| (path, content.into_text())).map_err(|error| error.to_string())
+    }
+
+    pub(crate) fn link(&mut self, own: Rc<SchemaText>) -> Result<LinkedSchema, Failure> {
+        let named = |one: Import| NamedText { name: one.name, text: one.schema.text.clone() };
+        Ok(LinkedSchema { references: self.all_imports(&own)?.into_iter().map(named).collect(), own })
+    }
+
+    /// Returns what a schema uses directly or not, dependencies first.
+    pub(crate) fn all_imports(&mut self, own: &Rc<SchemaText>) -> Result<Vec<Import>, Failure> {
+        // Avro refuses a second definition; JSON Schema needs a document under each name that refers to it.
+        let settled =
+            |one: &SchemaText| if one.schema_type == SchemaType::Avro { one.links.defined.clone() } else { Vec::new() };
+        let (mut known, mut all) = (settled(own).into_iter().collect::<HashSet<_>>(), Vec::new());
+        let top = Import { name: String::new(), schema: Rc::clone(own) };
+        let mut open = vec![(top, self.direct_imports(own)?.into_iter())];
+        while let Some((user, waiting)) = open.last_mut() {
+            let Some(Import { name, schema }) = waiting.next() else {
+                all.extend(open.pop().filter(|_| !open.is_empty()).map(|(done, _)| done));
+                continue;
+            };
+            let name = user.name_of(&name);
+            if known.insert(name.clone()) {
+                known.extend(settled(&schema));
+                let inner = self.direct_imports(&schema)?.into_iter();
+                open.push((Import { name, schema }, inner));
+            }
+        }
+        Ok(all)
+    }
+
+    /// Returns what a schema uses itself, by the names in its text. An Avro file counts once, by its first type.
+    pub(crate) fn direct_imports(&mut self, user: &SchemaText) -> Result<Vec<Import>, Failure> {
+        let mut all = Vec::<Import>::new();
+        for name in &user.links.needed {
+            let Some(schema) = self.find(user, name)? else { continue };
+            if user.schema_type != SchemaType::Avro {
+                all.push(Import { name: name.clone(), schema });
+            } else if !all.iter().any(|one| one.schema.links.defined.contains(name)) {
+                all.retain(|one| !schema.links.defined.contains(&one.name));
+                all.push(Import { name: schema.links.defined.first().unwrap_or(name).clone(), schema });
+            }
+        }
+        Ok(all)
+    }
+
+    fn find(&mut self, user: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Failure> {
+        let (above, roots) = (user.path().ancestors().skip(1), self.roots.iter().map(PathBuf::as_path));
+        let (folders, file): (Vec<_>, _) = match user.schema_type {
+            SchemaType::Avro => (Vec::new(), name.into()),
+            SchemaType::Json => (above.take(1).chain(roots).collect(), percent_decode_str(name).decode_utf8_lossy()),
+            SchemaType::Protobuf => (roots.clone().take(1).chain(above).chain(roots).collect(), name.into()),
+        };
+        let Some(path) =
+            folders.iter().map(|folder| without_dots(&folder.join(&*file))).find(|path| self.tree.has(path))
+        else {
+            let is_known = user.schema_type == SchemaType::Protobuf || name.contains("://json-schema.org/");
+            return if is_known { Ok(None) } else { self.definer(user, name) };
+        };
+        let schemas =
+            self.read(&path, Reason::Named(Some(user.schema_type))).map_err(|error| unreadable(&path, &error))?;
+        Ok(schemas.into_iter().next())
+    }
+
+    /// Prefers the first root, then a definition at the top of its file, then the folder of the user, then a plain file.
+    fn definer(&mut self, user: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Failure> {
+        if self.definitions.is_none() {
+            self.definitions = Some(self.read_definitions()?);
+        }
+        // A `$ref` is relative to the `$id`.
+        let url = own_url(user).map(|url| relative_to(url, name));
+        let rank = |one: &Definition| {
+            (one.root, one.is_nested, one.schema.path().parent() != user.path().parent(), one.schema.is_converted())
+        };
+        let found = self.definitions.iter().filter_map(|all| all.get(url.as_deref().unwrap_or(name))).flatten();
+        let mut found: Vec<_> = found.filter(|one| one.schema.schema_type == user.schema_type).collect();
+        found.sort_by_key(|one| rank(one));
+        match found[..] {
+            [first, second, ..] if rank(first) == rank(second) => {
+                let (user, first, second) = (&user.label, &first.schema.label, &second.schema.label);
+                Err(format!("{user} uses {name}, which both {first} and {second} define; keep one of them").into())
+            }
+            _ => Ok(found.first().map(|one| Rc::clone(&one.schema))),
+        }
+    }
+
+    fn read_definitions(&mut self) -> Result<HashMap<String, Vec<Definition>>, Failure> {
+        let mut all = HashMap::<_, Vec<_>>::new();
+        for (root, folder) in self.roots.clone().iter().enumerate() {
+            let has_names = |file: &PathBuf| Syntax::of(file).is_some_and(|syntax| syntax != Syntax::Protobuf);
+            for file in self.tree.files_below(folder)?.into_iter().filter(has_names) {
+                // Excluded files come last, since they are often copies.
+                let root = root + if self.project.excludes(&file, folder) { self.roots.len() } else { 0 };
+                // An unreadable file defines nothing. If it was needed, the parser names the type that is missing.
+                for schema in self.read(&file, Reason::Found).unwrap_or_default() {
+                    for (place, name) in schema.links.defined.iter().enumerate() {
+                        let definition = Definition { schema: Rc::clone(&schema), root, is_nested: place > 0 };
+                        all.entry(name.clone()).or_default().push(definition);
+                    }
+                }
+            }
+        }
+        Ok(all)
+    }
+}
+
+impl Import {
+    /// Returns the name of what this schema calls `written`. A `$ref` is relative to the document that has it.
+    pub(crate) fn name_of(&self, written: &str) -> String {
+        if self.schema.schema_type == SchemaType::Json {
+            relative_to(own_url(&self.schema).unwrap_or(&self.name), written)
+        } else {
+            written.to_owned()
+        }
+    }
+}
+
+fn own_url(schema: &SchemaText) -> Option<&str> {
+    schema.links.defined.first().map(String::as_str).filter(|id| id.contains("://"))
+}
+
+fn relative_to(base: &str, written: &str) -> String {
+    match base.rsplit_once('/') {
+        Some((folder, _)) if !written.contains(':') => {
+            let (scheme, folder) = folder.split_at(folder.find("://").map_or(0, |end| end + "://".len()));
+            let host = folder.split('/').next().filter(|_| !scheme.is_empty());
+            let (folder, written) = host.zip(written.strip_prefix('/')).unwrap_or((folder, written));
+            format!("{scheme}{}", without_dots(&Path::new(folder).join(written)).display())
+        }
+        _ => written.to_owned(),
+    }
+}

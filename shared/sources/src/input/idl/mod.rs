@@ -1,0 +1,327 @@
+//! Avro IDL as JSON: one text for each declaration, in which other types are still names.
+
+mod lex;
+
+use super::json::{list, object, quoted};
+use lex::{Kind, Token};
+
+/// Types and values nest at most so deep, since the parser recurses.
+const MAX_DEPTH: usize = 200;
+
+const LOGICAL_TYPES: [(&str, &str, &str); 5] = [
+    ("date", "int", "date"),
+    ("time_ms", "int", "time-millis"),
+    ("timestamp_ms", "long", "timestamp-millis"),
+    ("local_timestamp_ms", "long", "local-timestamp-millis"),
+    ("uuid", "string", "uuid"),
+];
+
+/// Names with the JSON of their values.
+type Members = Vec<(String, String)>;
+
+#[derive(Default)]
+pub(super) struct IdlFile {
+    pub(super) namespace: String,
+    /// The type after `schema`.
+    pub(super) main: Option<String>,
+    pub(super) types: Vec<String>,
+    pub(super) imports: Vec<IdlImport>,
+}
+
+pub(super) struct IdlImport {
+    pub(super) is_idl: bool,
+    pub(super) path: String,
+    pub(super) line: usize,
+}
+
+struct Parser {
+    /// The next one is last.
+    tokens: Vec<Token>,
+    next: Token,
+    depth: usize,
+    file: IdlFile,
+}
+
+/// A type before its default is known, which decides where `?` puts `null`.
+struct FieldType {
+    json: String,
+    is_optional: bool,
+}
+
+pub(super) fn parse(text: &str) -> Result<IdlFile, String> {
+    let mut tokens = lex::tokens(text)?;
+    tokens.reverse();
+    let next = tokens.pop().ok_or("the file is empty")?;
+    let mut parser = Parser { tokens, next, depth: 0, file: IdlFile::default() };
+    parser.whole_file()?;
+    Ok(parser.file)
+}
+
+fn member(name: &str, json: impl Into<String>) -> (String, String) {
+    (name.to_owned(), json.into())
+}
+
+impl FieldType {
+    fn with_default(&self, default: Option<&str>) -> String {
+        match default {
+            _ if !self.is_optional => self.json.clone(),
+            None | Some("null") => format!("[\"null\",{}]", self.json),
+            Some(_) => format!("[{},\"null\"]", self.json),
+        }
+    }
+}
+
+impl Parser {
+    fn advance(&mut self) {
+        if let Some(token) = self.tokens.pop() {
+            self.next = token;
+        }
+    }
+
+    fn expected<T>(&self, what: &str) -> Result<T, String> {
+        Err(format!("expected {what} at line {}", self.next.line))
+    }
+
+    fn takes(&mut self, sign: char) -> bool {
+        let is_next = self.next.kind == Kind::Sign(sign);
+        if is_next {
+            self.advance();
+        }
+        is_next
+    }
+
+    fn takes_word(&mut self, keyword: &str) -> bool {
+        let is_next = matches!(&self.next.kind, Kind::Word(word) if word == keyword);
+        if is_next {
+            self.advance();
+        }
+        is_next
+    }
+
+    fn sign(&mut self, sign: char) -> Result<(), String> {
+        if self.takes(sign) { Ok(()) } else { self.expected(&format!("`{sign}`")) }
+    }
+
+    fn name(&mut self) -> Result<String, String> {
+        let (Kind::Word(name) | Kind::Quoted(name)) = self.next.kind.clone() else { return self.expected("a name") };
+        self.advance();
+        Ok(name)
+    }
+
+    fn text(&mut self) -> Result<String, String> {
+        let Kind::Text(text) = self.next.kind.clone() else { return self.expected("a string") };
+        self.advance();
+        Ok(text)
+    }
+
+    /// Reads items with commas between them, and the sign that ends them.
+    fn until<T>(&mut self, end: char, item: impl Fn(&mut Self) -> Result<T, String>) -> Result<Vec<T>, String> {
+        let mut items = Vec::new();
+        while !self.takes(end) {
+            if !items.is_empty() && !self.takes(',') {
+                return self.expected(&format!("`,` or `{end}`"));
+            }
+            items.push(self.nested(&item)?);
+        }
+        Ok(items)
+    }
+
+    fn nested<T>(&mut self, read: impl Fn(&mut Self) -> Result<T, String>) -> Result<T, String> {
+        if self.depth == MAX_DEPTH {
+            return self.expected(&format!("at most {MAX_DEPTH} levels"));
+        }
+        self.depth += 1;
+        let result = read(self);
+        self.depth -= 1;
+        result
+    }
+
+    fn whole_file(&mut self) -> Result<(), String> {
+        if self.takes_word("namespace") {
+            self.file.namespace = self.name()?;
+            self.sign(';')?;
+        }
+        if self.takes_word("schema") {
+            self.file.main = Some(self.full_type()?.with_default(None));
+            self.sign(';')?;
+        }
+        let mut is_in_protocol = false;
+        while self.next.kind != Kind::End {
+            if is_in_protocol && self.takes('}') {
+                return if self.next.kind == Kind::End { Ok(()) } else { self.expected("the end of the file") };
+            }
+            let (doc, annotations) = (self.next.doc.take(), self.annotations()?);
+            if !is_in_protocol && self.takes_word("protocol") {
+                self.protocol_head(&annotations)?;
+                is_in_protocol = true;
+            } else if self.takes_word("import") {
+                self.import()?;
+            } else if let Some(kind) = ["record", "error", "enum", "fixed"].into_iter().find(|one| self.takes_word(one))
+            {
+                let declared = self.declaration(kind, doc, annotations)?;
+                self.file.types.push(declared);
+            } else if is_in_protocol {
+                self.message()?;
+            } else {
+                return self.expected("a protocol, an import, a record, an enum or a fixed type");
+            }
+        }
+        if is_in_protocol { self.expected("`}`") } else { Ok(()) }
+    }
+
+    fn protocol_head(&mut self, annotations: &Members) -> Result<(), String> {
+        let name = self.name()?;
+        let annotated = annotations.iter().find(|(key, _)| key == "namespace").map(|(_, json)| json.trim_matches('"'));
+        name.rsplit_once('.')
+            .map(|(space, _)| space)
+            .or(annotated)
+            .unwrap_or_default()
+            .clone_into(&mut self.file.namespace);
+        self.sign('{')
+    }
+
+    fn import(&mut self) -> Result<(), String> {
+        let (line, is_idl) = (self.next.line, self.takes_word("idl"));
+        if !is_idl && !self.takes_word("schema") && !self.takes_word("protocol") {
+            return self.expected("idl, schema or protocol");
+        }
+        let path = self.text()?;
+        self.file.imports.push(IdlImport { is_idl, path, line });
+        self.sign(';')
+    }
+
+    /// Reads a message of a protocol, which no schema contains.
+    fn message(&mut self) -> Result<(), String> {
+        self.full_type()?;
+        self.name()?;
+        self.sign('(')?;
+        self.until(')', |parser| parser.full_type().and_then(|kind| parser.variable(&kind, None)))?;
+        if self.takes_word("throws") {
+            return self.until(';', Self::name).map(drop);
+        }
+        self.takes_word("oneway");
+        self.sign(';')
+    }
+
+    fn declaration(&mut self, kind: &str, doc: Option<String>, annotations: Members) -> Result<String, String> {
+        let mut members = vec![member("type", quoted(kind)), member("name", quoted(&self.name()?))];
+        members.extend(doc.map(|doc| member("doc", quoted(&doc))));
+        if kind == "fixed" {
+            self.sign('(')?;
+            members.push(member("size", self.value()?));
+            self.sign(')')?;
+            self.sign(';')?;
+        } else if kind == "enum" {
+            self.sign('{')?;
+            let symbols = self.until('}', |parser| parser.annotations().and_then(|_| parser.name()))?;
+            members.push(member("symbols", list(symbols.iter().map(|symbol| quoted(symbol)))));
+            if self.takes('=') {
+                members.push(member("default", quoted(&self.name()?)));
+                self.sign(';')?;
+            }
+        } else {
+            members.push(member("fields", self.fields()?));
+        }
+        Ok(object(members.into_iter().chain(annotations)))
+    }
+
+    fn fields(&mut self) -> Result<String, String> {
+        self.sign('{')?;
+        let mut fields = Vec::new();
+        while !self.takes('}') {
+            let (doc, kind) = (self.next.doc.take(), self.full_type()?);
+            fields.push(self.variable(&kind, doc.as_deref())?);
+            while self.takes(',') {
+                fields.push(self.variable(&kind, doc.as_deref())?);
+            }
+            self.sign(';')?;
+        }
+        Ok(list(fields))
+    }
+
+    fn variable(&mut self, kind: &FieldType, shared_doc: Option<&str>) -> Result<String, String> {
+        let (doc, mut annotations, name) = (self.next.doc.take(), self.annotations()?, self.name()?);
+        let default = if self.takes('=') { Some(self.value()?) } else { None };
+        let mut members = vec![member("name", quoted(&name)), member("type", kind.with_default(default.as_deref()))];
+        members.extend(doc.as_deref().or(shared_doc).map(|doc| member("doc", quoted(doc))));
+        members.extend(default.map(|default| member("default", default)));
+        for (_, order) in annotations.iter_mut().filter(|(key, _)| key == "order") {
+            order.make_ascii_lowercase();
+        }
+        annotations.retain(|(key, json)| key != "order" || json != "\"ascending\"");
+        Ok(object(members.into_iter().chain(annotations)))
+    }
+
+    fn annotations(&mut self) -> Result<Members, String> {
+        let mut all = Members::new();
+        while self.takes('@') {
+            let name = self.name()?;
+            self.sign('(')?;
+            all.push((name, self.value()?));
+            self.sign(')')?;
+        }
+        Ok(all)
+    }
+
+    fn full_type(&mut self) -> Result<FieldType, String> {
+        let (annotations, line) = (self.annotations()?, self.next.line);
+        let json = match self.built_in_type()? {
+            Some(members) if members.len() == 1 && annotations.is_empty() => members[0].1.clone(),
+            Some(members) => object(members.into_iter().chain(annotations)),
+            None if !annotations.is_empty() => {
+                return Err(format!("a union or the name of a type cannot have annotations at line {line}"));
+            }
+            None if self.takes_word("union") => {
+                self.sign('{')?;
+                list(self.until('}', Self::full_type)?.iter().map(|branch| branch.with_default(None)))
+            }
+            None => quoted(&self.name()?),
+        };
+        Ok(FieldType { json, is_optional: self.takes('?') })
+    }
+
+    fn built_in_type(&mut self) -> Result<Option<Members>, String> {
+        let typed = |name: &str| member("type", quoted(name));
+        if let Some(name) = super::protocol::PRIMITIVES.into_iter().find(|name| self.takes_word(name)) {
+            return Ok(Some(vec![typed(name)]));
+        }
+        if let Some((_, name, logical)) = LOGICAL_TYPES.into_iter().find(|(word, ..)| self.takes_word(word)) {
+            return Ok(Some(vec![typed(name), member("logicalType", quoted(logical))]));
+        }
+        if let Some((name, key)) =
+            [("array", "items"), ("map", "values")].into_iter().find(|one| self.takes_word(one.0))
+        {
+            self.sign('<')?;
+            let inner = self.nested(Self::full_type)?.with_default(None);
+            self.sign('>')?;
+            return Ok(Some(vec![typed(name), member(key, inner)]));
+        }
+        if !self.takes_word("decimal") {
+            return Ok(None);
+        }
+        self.sign('(')?;
+        let precision = member("precision", self.value()?);
+        let scale = member("scale", if self.takes(',') { self.value()? } else { "0".to_owned() });
+        self.sign(')')?;
+        Ok(Some(vec![typed("bytes"), member("logicalType", quoted("decimal")), precision, scale]))
+    }
+
+    fn value(&mut self) -> Result<String, String> {
+        if self.takes('[') {
+            return self.until(']', Self::value).map(list);
+        }
+        if self.takes('{') {
+            let pair = |parser: &mut Self| Ok((parser.text()?, parser.sign(':').and_then(|()| parser.value())?));
+            return self.until('}', pair).map(object);
+        }
+        let json = match &self.next.kind {
+            Kind::Text(text) => quoted(text),
+            Kind::Number(number) => number.clone(),
+            Kind::Word(word) if ["null", "true", "false"].contains(&word.as_str()) => word.clone(),
+            Kind::Word(word) if word == "NaN" || word == "Infinity" => quoted(word),
+            _ => return self.expected("a value"),
+        };
+        self.advance();
+        Ok(json)
+    }
+}

@@ -1,0 +1,23 @@
+//! JSON as text, with the order of its members and the digits of its numbers.
+
+use registrar_formats::json_text::{Json, JsonSyntax, write_string};
+
+/// Reads JSON as leniently as Avro does.
+pub(crate) fn read(text: &str) -> Result<Json, String> {
+    Json::parse(text, JsonSyntax { comments: true, non_finite: true }).map_err(|error| error.to_string())
+}
+
+pub(super) fn quoted(text: &str) -> String {
+    let mut json = String::new();
+    write_string(text, &mut json);
+    json
+}
+
+pub(super) fn list(items: impl IntoIterator<Item = String>) -> String {
+    format!("[{}]", Vec::from_iter(items).join(","))
+}
+
+pub(super) fn object(members: impl IntoIterator<Item = (impl AsRef<str>, String)>) -> String {
+    let members: Vec<_> = members.into_iter().map(|(name, json)| format!("{}:{json}", quoted(name.as_ref()))).collect();
+    format!("{{{}}}", members.join(","))
+}

@@ -1,0 +1,185 @@
+//! From the text of a file to the schemas in it, in the three languages that a registry takes.
+
+pub(crate) mod container;
+mod idl;
+pub(crate) mod json;
+mod protocol;
+mod shape;
+mod yaml;
+
+use registrar_formats::json_text::{KeyOrder, Value};
+use registrar_model::SchemaType;
+use registrar_text::Comments;
+use shape::Shape;
+use std::path::{Path, PathBuf};
+
+/// The size of the largest schema file that is read. Registries take less by default.
+pub const MAX_FILE_BYTES: u64 = 16 << 20;
+
+/// The extensions of schema files, for messages.
+pub const EXTENSIONS: &str = ".avsc, .avdl, .avpr, .avro, .proto, .json or .yaml";
+
+/// Finds what a file imports by a name, and returns its path and text.
+pub(crate) type Importer<'a> = &'a dyn Fn(&Path, &str) -> Result<(PathBuf, String), String>;
+
+/// How a file is written.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Syntax {
+    Avro,
+    Idl,
+    Protocol,
+    Protobuf,
+    Json,
+    Yaml,
+}
+
+/// Why a file is read.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) enum Reason {
+    /// It lies in a folder, so it may be anything.
+    Found,
+    /// The user or an import names it, maybe with its language.
+    Named(Option<SchemaType>),
+}
+
+pub(crate) struct Converted {
+    /// The full name of the type, in a file that has several.
+    pub(crate) member: Option<String>,
+    pub(crate) schema_type: SchemaType,
+    pub(crate) text: String,
+}
+
+impl Syntax {
+    pub(crate) fn of(path: &Path) -> Option<Self> {
+        Self::of_extension(&path.extension()?.to_str()?.to_ascii_lowercase())
+    }
+
+    fn of_extension(extension: &str) -> Option<Self> {
+        Some(match extension {
+            "avsc" | "avro" => Self::Avro,
+            "avdl" => Self::Idl,
+            "avpr" => Self::Protocol,
+            "proto" => Self::Protobuf,
+            "json" => Self::Json,
+            "yaml" | "yml" => Self::Yaml,
+            _ => return None,
+        })
+    }
+
+    pub(crate) fn of_language(language: SchemaType) -> Self {
+        match language {
+            SchemaType::Avro => Self::Avro,
+            SchemaType::Protobuf => Self::Protobuf,
+            SchemaType::Json => Self::Json,
+        }
+    }
+
+    pub(crate) fn language(self) -> SchemaType {
+        match self {
+            Self::Avro | Self::Idl | Self::Protocol => SchemaType::Avro,
+            Self::Protobuf => SchemaType::Protobuf,
+            Self::Json | Self::Yaml => SchemaType::Json,
+        }
+    }
+
+    pub(crate) fn comments(syntax: Option<Self>) -> Comments {
+        match syntax {
+            Some(Self::Protobuf | Self::Idl) => Comments::Slashes,
+            Some(Self::Yaml) => Comments::Hash,
+            _ => Comments::None,
+        }
+    }
+}
+
+fn lower_name(path: &Path) -> String {
+    path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase()
+}
+
+/// Returns whether a file without a known extension has the name of a schema, such as `order.avsc.j2` or `order.xsd`.
+pub(crate) fn is_named_like_a_schema(path: &Path) -> bool {
+    const LEFTOVERS: [&str; 6] = ["orig", "bak", "rej", "swp", "tmp", "md"];
+    const OTHERS: [&str; 10] =
+        ["avsc", "avdl", "avpr", "proto", "proto2", "proto3", "protodevel", "jsonschema", "xsd", "thrift"];
+    let name = lower_name(path);
+    let parts: Vec<_> = name.split('.').skip(1).collect();
+    let is_leftover = name.ends_with('~') || parts.last().is_some_and(|last| LEFTOVERS.contains(last));
+    let is_json_schema = matches!(parts[..], [.., "schema"] | [.., "schema", "json5" | "jsonc"]);
+    !is_leftover && (is_json_schema || parts.iter().any(|part| OTHERS.contains(part)))
+}
+
+fn is_example(path: &Path) -> bool {
+    let folder = path.parent().map(lower_name).unwrap_or_default();
+    ["examples", "samples", "fixtures", "testdata"].contains(&folder.as_str())
+        || lower_name(path).split(['.', '-', '_']).any(|word| word == "example" || word == "sample")
+}
+
+/// Returns the schemas of a file, which are none if it is something else. An error is a fault of a schema.
+pub(crate) fn convert(
+    path: &Path,
+    syntax: Syntax,
+    text: &str,
+    reason: Reason,
+    import: Importer<'_>,
+) -> Result<Vec<Converted>, String> {
+    let is_found = reason == Reason::Found && !lower_name(path).contains(".schema.");
+    match syntax {
+        Syntax::Idl => protocol::of_idl(path, text, import),
+        Syntax::Protocol => protocol::of_protocol(text),
+        Syntax::Yaml => match yaml::to_json(text) {
+            Ok(json) => of_json(path, syntax, &json, reason, is_found),
+            Err(_) if is_found && !text.contains("json-schema.org") => Ok(Vec::new()),
+            Err(why) => Err(why),
+        },
+        Syntax::Avro | Syntax::Protobuf | Syntax::Json => {
+            of_json(path, syntax, text, reason, is_found && syntax == Syntax::Json)
+        }
+    }
+}
+
+fn of_json(
+    path: &Path,
+    syntax: Syntax,
+    text: &str,
+    reason: Reason,
+    may_be_other: bool,
+) -> Result<Vec<Converted>, String> {
+    let one = |schema_type| Ok(vec![Converted { member: None, schema_type, text: text.to_owned() }]);
+    let told = if let Reason::Named(told) = reason { told } else { None };
+    let language = told.unwrap_or(syntax.language());
+    let Ok(json) = json::read(text) else {
+        // The parser of the language reports the syntax error.
+        let has_keyword =
+            ["\"$schema\"", "\"type\"", "\"properties\"", "\"$ref\""].iter().any(|key| text.contains(key));
+        return if may_be_other && (!has_keyword || is_example(path)) { Ok(Vec::new()) } else { one(language) };
+    };
+    let is_open = told.is_none() && language == SchemaType::Json;
+    match shape::of(json.root()) {
+        Shape::Envelope | Shape::Envelopes | Shape::LikelyJsonSchema if may_be_other && is_example(path) => {
+            Ok(Vec::new())
+        }
+        Shape::Envelope => unwrapped(json.root(), told),
+        Shape::Envelopes => Err("it is a list of a registry's responses; save each schema as a file".to_owned()),
+        Shape::Avro if is_open => one(SchemaType::Avro),
+        Shape::Protocol if is_open || language == SchemaType::Avro => protocol::of_protocol(text),
+        Shape::Other if may_be_other => Ok(Vec::new()),
+        Shape::Other if language == SchemaType::Json && json.root().get("schema").is_some() => {
+            Err("it has a member \"schema\" and no keyword, so it would accept everything; save the schema alone"
+                .to_owned())
+        }
+        _ => one(language),
+    }
+}
+
+fn unwrapped(envelope: Value<'_>, told: Option<SchemaType>) -> Result<Vec<Converted>, String> {
+    let is_filled = |key: &&str| envelope.get(key).is_some_and(|one| one.items().len() + one.members().len() > 0);
+    if let Some(key) = ["references", "metadata", "ruleSet"].into_iter().find(is_filled) {
+        return Err(format!("it is a saved request or response, whose {key} would be lost; save the schema alone"));
+    }
+    let text =
+        envelope.get("schema").map(|one| one.as_str().map_or_else(|| one.to_text(KeyOrder::Kept), str::to_owned));
+    let schema_type = match envelope.get("schemaType").and_then(Value::as_str) {
+        Some(name) => SchemaType::parse(name).ok_or_else(|| format!("it has the unknown schemaType {name:?}"))?,
+        None => told.unwrap_or(SchemaType::Avro),
+    };
+    Ok(vec![Converted { member: None, schema_type, text: text.unwrap_or_default() }])
+}

@@ -1,0 +1,188 @@
+//! The types of Avro IDL and of protocols as schemas that stand alone, as generated classes have them: each type is defined
+//! where it is first used.
+
+use super::idl::{self, IdlFile};
+use super::json::{self, list, object, quoted};
+use super::{Converted, Importer};
+use registrar_formats::SchemaType;
+use registrar_formats::json_text::{Json, JsonKind, KeyOrder, Value};
+use std::collections::{HashMap, HashSet};
+use std::path::{Path, PathBuf};
+
+pub(super) const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
+
+/// Types contain each other at most so deep, since writing them recurses. No registry reads deeper ones.
+const MAX_DEPTH: usize = 500;
+
+/// The JSON of one type or of a list of types.
+struct Declared {
+    json: Json,
+    namespace: String,
+}
+
+/// Named types by their full names.
+#[derive(Default)]
+struct Catalog<'a> {
+    types: HashMap<String, Value<'a>>,
+    names: Vec<String>,
+}
+
+pub(super) fn of_protocol(text: &str) -> Result<Vec<Converted>, String> {
+    schemas(&declared_in_json(text)?, &[], None)
+}
+
+pub(super) fn of_idl(path: &Path, text: &str, import: Importer<'_>) -> Result<Vec<Converted>, String> {
+    let file = idl::parse(text)?;
+    let own = declared_in_idl(&file)?;
+    let main = file.main.as_deref().map(json::read).transpose()?;
+    let main = main.map(|json| Declared { json, namespace: file.namespace.clone() });
+    let (mut seen, mut imported) = (HashSet::<PathBuf>::from([path.to_owned()]), Vec::new());
+    let mut waiting = vec![(path.to_owned(), file.imports)];
+    while let Some((user, imports)) = waiting.pop() {
+        for one in imports {
+            let place = if user == path { format!(" at line {}", one.line) } else { String::new() };
+            let within = |why: String| format!("cannot import {}{place}: {why}", one.path);
+            let (found, text) = import(&user, &one.path).map_err(within)?;
+            if !seen.insert(found.clone()) {
+                continue;
+            }
+            if one.is_idl {
+                let file = idl::parse(&text).map_err(within)?;
+                imported.push(declared_in_idl(&file).map_err(within)?);
+                waiting.push((found, file.imports));
+            } else {
+                imported.push(declared_in_json(&text).map_err(within)?);
+            }
+        }
+    }
+    schemas(&own, &imported, main.as_ref())
+}
+
+fn declared_in_idl(file: &IdlFile) -> Result<Declared, String> {
+    Ok(Declared { json: json::read(&list(file.types.iter().cloned()))?, namespace: file.namespace.clone() })
+}
+
+/// Reads a protocol or a schema.
+fn declared_in_json(text: &str) -> Result<Declared, String> {
+    let json = json::read(text)?;
+    let Some(name) = text_of(json.root(), "protocol") else { return Ok(Declared { json, namespace: String::new() }) };
+    let namespace = name.rsplit_once('.').map(|(space, _)| space).or(text_of(json.root(), "namespace"));
+    let types = json.root().get("types").map_or_else(|| "[]".to_owned(), |types| types.to_text(KeyOrder::Kept));
+    Ok(Declared { json: json::read(&types)?, namespace: namespace.unwrap_or_default().to_owned() })
+}
+
+fn schemas(own: &Declared, imported: &[Declared], main: Option<&Declared>) -> Result<Vec<Converted>, String> {
+    let mut catalog = Catalog::default();
+    catalog.add(own)?;
+    let names = catalog.names.clone();
+    imported.iter().try_for_each(|one| catalog.add(one))?;
+    let converted = |member, text| Converted { member, schema_type: SchemaType::Avro, text };
+    if let Some(main) = main {
+        let text = catalog.write(main.json.root(), &main.namespace, "", &mut HashSet::new(), 0)?;
+        return Ok(vec![converted(None, text)]);
+    }
+    let alone = |name: String| Ok((catalog.write_named(&name, "", &mut HashSet::new(), 0)?, name));
+    names.into_iter().map(|name| alone(name).map(|(text, name)| converted(Some(name), text))).collect()
+}
+
+fn text_of<'a>(value: Value<'a>, key: &str) -> Option<&'a str> {
+    value.get(key)?.as_str()
+}
+
+fn qualified(name: &str, namespace: &str) -> String {
+    if name.contains('.') || namespace.is_empty() { name.to_owned() } else { format!("{namespace}.{name}") }
+}
+
+fn split(full_name: &str) -> (&str, &str) {
+    full_name.rsplit_once('.').unwrap_or(("", full_name))
+}
+
+/// Returns the full name of a definition.
+fn defined_name(value: Value<'_>, namespace: &str) -> Option<String> {
+    text_of(value, "type").filter(|kind| ["record", "error", "enum", "fixed"].contains(kind))?;
+    Some(qualified(text_of(value, "name")?, text_of(value, "namespace").unwrap_or(namespace)))
+}
+
+impl<'a> Catalog<'a> {
+    fn add(&mut self, declared: &'a Declared) -> Result<(), String> {
+        let mut waiting = vec![(declared.json.root(), declared.namespace.clone())];
+        while let Some((value, mut namespace)) = waiting.pop() {
+            if let Some(name) = defined_name(value, &namespace) {
+                split(&name).0.clone_into(&mut namespace);
+                match self.types.insert(name.clone(), value) {
+                    Some(earlier) if !earlier.same(value) => return Err(format!("{name} is defined twice")),
+                    Some(_) => {}
+                    None => self.names.push(name),
+                }
+            }
+            let fields = value.get("fields").into_iter().flat_map(Value::items).filter_map(|field| field.get("type"));
+            let inner: Vec<_> =
+                value.items().chain(fields).chain(value.get("items")).chain(value.get("values")).collect();
+            waiting.extend(inner.into_iter().rev().map(|one| (one, namespace.clone())));
+        }
+        Ok(())
+    }
+
+    /// Names in `value` are relative to `source`, and those in the result to `target`.
+    fn write(
+        &self,
+        value: Value<'_>,
+        source: &str,
+        target: &str,
+        written: &mut HashSet<String>,
+        depth: usize,
+    ) -> Result<String, String> {
+        if depth > MAX_DEPTH {
+            return Err(format!("the types contain each other more than {MAX_DEPTH} levels deep"));
+        }
+        if let Some(name) = defined_name(value, source) {
+            return self.write_named(&name, target, written, depth);
+        }
+        let used = value.as_str().or(text_of(value, "type"));
+        if let Some(name) = used.filter(|name| !PRIMITIVES.contains(name) && !["array", "map"].contains(name)) {
+            let full = qualified(name, source);
+            let is_global = !self.types.contains_key(&full) && self.types.contains_key(name);
+            return self.write_named(if is_global { name } else { &full }, target, written, depth);
+        }
+        let mut inner = |one| self.write(one, source, target, written, depth + 1);
+        match value.kind() {
+            JsonKind::Array => value.items().map(inner).collect::<Result<Vec<_>, _>>().map(list),
+            JsonKind::Object => rewritten(value, &["items", "values"], &mut inner).map(object),
+            _ => Ok(value.to_text(KeyOrder::Kept)),
+        }
+    }
+
+    /// An unknown name stays a name, so that another file can define it.
+    fn write_named(
+        &self,
+        name: &str,
+        target: &str,
+        written: &mut HashSet<String>,
+        depth: usize,
+    ) -> Result<String, String> {
+        let (space, short) = split(name);
+        let Some(value) = self.types.get(name).filter(|_| written.insert(name.to_owned())) else {
+            return Ok(quoted(if space == target { short } else { name }));
+        };
+        let mut field = |one| rewritten(one, &["type"], &mut |kind| self.write(kind, space, space, written, depth + 1));
+        let mut fields =
+            |all: Value<'a>| all.items().map(|one| field(one).map(object)).collect::<Result<Vec<_>, _>>().map(list);
+        let mut members = rewritten(*value, &["fields"], &mut fields)?;
+        members.retain(|(key, _)| !["type", "name", "namespace"].contains(key));
+        let mut head = vec![("type", quoted(text_of(*value, "type").unwrap_or_default())), ("name", quoted(short))];
+        head.extend((space != target).then(|| ("namespace", quoted(space))));
+        Ok(object(head.into_iter().chain(members)))
+    }
+}
+
+/// Returns the members of an object as texts, of which `write` makes those with one of the `keys`.
+fn rewritten<'a>(
+    value: Value<'a>,
+    keys: &[&str],
+    write: &mut dyn FnMut(Value<'a>) -> Result<String, String>,
+) -> Result<Vec<(&'a str, String)>, String> {
+    let member = |(key, inner): (&'a str, Value<'a>)| {
+        Ok((key, if keys.contains(&key) { write(inner)? } else { inner.to_text(KeyOrder::Kept) }))
+    };
+    value.members().map(member).collect()
+}

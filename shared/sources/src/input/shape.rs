@@ -1,0 +1,133 @@
+//! What a JSON document is, by its members. Nearly every document is a valid JSON Schema that accepts everything, so a folder's
+//! documents count only if they look like schemas.
+
+use registrar_formats::json_text::{JsonKind, Value};
+
+const JSON_TYPES: [&str; 7] = ["null", "boolean", "integer", "number", "string", "array", "object"];
+
+/// The members of the requests and responses that carry a schema.
+const ENVELOPE: [&str; 14] = [
+    "schema",
+    "schemaType",
+    "references",
+    "metadata",
+    "ruleSet",
+    "subject",
+    "version",
+    "id",
+    "guid",
+    "ts",
+    "deleted",
+    "maxId",
+    "state",
+    "createdBy",
+];
+
+/// The keywords of which one makes a schema of a document that has nothing but keywords.
+const ASSERTIONS: [&str; 26] = [
+    "type",
+    "enum",
+    "const",
+    "required",
+    "items",
+    "prefixItems",
+    "contains",
+    "properties",
+    "patternProperties",
+    "additionalProperties",
+    "propertyNames",
+    "dependencies",
+    "not",
+    "if",
+    "then",
+    "else",
+    "pattern",
+    "format",
+    "minimum",
+    "maximum",
+    "multipleOf",
+    "minLength",
+    "maxLength",
+    "minItems",
+    "maxItems",
+    "uniqueItems",
+];
+const ANNOTATIONS: [&str; 6] = ["id", "title", "description", "default", "examples", "$comment"];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Shape {
+    Avro,
+    Protocol,
+    JsonSchema,
+    /// It has only keywords, or a `type`, as data may have too.
+    LikelyJsonSchema,
+    /// A request or response of a registry, with the schema in `schema`.
+    Envelope,
+    /// A list of responses.
+    Envelopes,
+    Other,
+}
+
+pub(super) fn of(root: Value<'_>) -> Shape {
+    let text = |key| root.get(key).and_then(Value::as_str);
+    let has = |key, kind| root.get(key).is_some_and(|value| value.kind() == kind);
+    if text("$schema").is_some_and(|url| url.contains("json-schema.org")) {
+        Shape::JsonSchema
+    } else if is_envelope(root) {
+        Shape::Envelope
+    } else if root.item(0).is_some_and(is_envelope) {
+        Shape::Envelopes
+    } else if is_avro(root) || root.items().any(is_avro) {
+        Shape::Avro
+    } else if text("protocol").is_some() && (has("types", JsonKind::Array) || has("messages", JsonKind::Object)) {
+        Shape::Protocol
+    } else if has_subschemas(root) || text("$ref").is_some() {
+        Shape::JsonSchema
+    } else if text("$schema").is_none() && (has_json_type(root) || has_only_keywords(root)) {
+        Shape::LikelyJsonSchema
+    } else {
+        Shape::Other
+    }
+}
+
+fn is_envelope(value: Value<'_>) -> bool {
+    value.get("schema").is_some_and(|schema| matches!(schema.kind(), JsonKind::String | JsonKind::Object))
+        && value.members().all(|(key, _)| ENVELOPE.contains(&key))
+}
+
+fn is_avro(mut value: Value<'_>) -> bool {
+    loop {
+        match value.get("type").and_then(Value::as_str) {
+            Some("record" | "error") => return value.get("fields").is_some(),
+            Some("enum") => return value.get("symbols").is_some(),
+            Some("fixed") => return value.get("size").is_some() && value.get("name").is_some(),
+            Some("map") => return value.get("values").is_some(),
+            Some("long" | "int" | "bytes" | "float" | "double") => {
+                return value.members().len() == 1 || value.get("logicalType").is_some();
+            }
+            Some("array") => match value.get("items") {
+                Some(items) if items.kind() == JsonKind::Object => value = items,
+                items => return items.is_some_and(|items| items.as_str().is_some()),
+            },
+            _ => return false,
+        }
+    }
+}
+
+fn has_json_type(value: Value<'_>) -> bool {
+    let kind = value.get("type").and_then(|kind| kind.item(0).unwrap_or(kind).as_str());
+    kind.is_some_and(|kind| JSON_TYPES.contains(&kind))
+}
+
+fn has_only_keywords(value: Value<'_>) -> bool {
+    value.members().any(|(key, _)| ASSERTIONS.contains(&key) && key != "type" && key != "dependencies")
+        && value.members().all(|(key, _)| ASSERTIONS.contains(&key) || ANNOTATIONS.contains(&key))
+}
+
+fn has_subschemas(value: Value<'_>) -> bool {
+    let named = ["properties", "definitions", "$defs"].into_iter().filter_map(|key| value.get(key));
+    let listed = ["allOf", "anyOf", "oneOf"].into_iter().filter_map(|key| value.get(key));
+    let mut parts = named.flat_map(Value::members).map(|(_, part)| part).chain(listed.flat_map(Value::items));
+    let is_description = ["swagger", "openapi", "asyncapi"].iter().any(|key| value.get(key).is_some());
+    !is_description && parts.any(|part| has_json_type(part) || has_only_keywords(part) || part.get("$ref").is_some())
+}

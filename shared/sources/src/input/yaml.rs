@@ -1,0 +1,123 @@
+//! YAML as JSON, with the order of its members and the digits of its numbers.
+
+use super::MAX_FILE_BYTES;
+use super::json::{self, list, object, quoted};
+use registrar_formats::MAX_NESTING;
+use registrar_formats::json_text::{JsonKind, KeyOrder};
+use saphyr_parser::{Event, Parser, ScalarStyle};
+use std::collections::{HashMap, HashSet};
+
+/// The key that takes the members of other mappings, as it is kept until its mapping ends. No JSON has this text.
+const MERGE: &str = "<<";
+
+/// A sequence or mapping that has not ended. A mapping has keys and values in turn.
+struct Open {
+    anchor: usize,
+    parts: Vec<String>,
+}
+
+pub(super) fn to_json(text: &str) -> Result<String, String> {
+    let (mut open, mut anchors, mut whole) = (Vec::<Open>::new(), HashMap::<usize, String>::new(), None);
+    // Aliases and anchors copy, so a small file could fill the memory.
+    let mut copied = 0;
+    for event in Parser::new_from_str(text) {
+        let (event, span) = event.map_err(|error| format!("{} at line {}", error.info(), error.marker().line()))?;
+        let at = |why: &str| format!("{why} at line {}", span.start.line());
+        let (anchor, json) = match event {
+            Event::SequenceStart(..) | Event::MappingStart(..) if open.len() == MAX_NESTING => {
+                return Err(at("the document is nested too deeply"));
+            }
+            Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
+                open.push(Open { anchor, parts: Vec::new() });
+                continue;
+            }
+            Event::SequenceEnd | Event::MappingEnd => {
+                let Open { anchor, parts } = open.pop().ok_or_else(|| at("nothing ends"))?;
+                (
+                    anchor,
+                    if event == Event::SequenceEnd { list(parts) } else { mapping(&parts).map_err(|why| at(&why))? },
+                )
+            }
+            Event::Scalar(text, style, anchor, tag) => {
+                let is_text = style != ScalarStyle::Plain || tag.is_some_and(|tag| tag.suffix == "str");
+                (anchor, if is_text { quoted(&text) } else { plain(&text).map_err(at)? })
+            }
+            Event::Alias(anchor) => {
+                let json = anchors.get(&anchor).ok_or_else(|| at("an alias is inside its own anchor"))?;
+                copied += json.len() as u64;
+                (0, json.clone())
+            }
+            Event::StreamEnd => break,
+            _ => continue,
+        };
+        if anchor != 0 {
+            copied += json.len() as u64;
+            anchors.insert(anchor, json.clone());
+        }
+        if copied > MAX_FILE_BYTES {
+            return Err(at("the aliases make the document too large"));
+        }
+        match open.last_mut() {
+            Some(parent) => parent.parts.push(json),
+            None if whole.is_some() => return Err(at("a schema is one document, but a second one ends")),
+            None => whole = Some(json),
+        }
+    }
+    whole.ok_or_else(|| "the file is empty".to_owned())
+}
+
+fn mapping(parts: &[String]) -> Result<String, String> {
+    let (mut members, mut merged, mut keys) = (Vec::new(), Vec::new(), HashSet::new());
+    for [key, value] in parts.as_chunks::<2>().0 {
+        if key == MERGE {
+            merged.push(json::read(value)?);
+            continue;
+        }
+        if key.starts_with(['[', '{']) {
+            return Err("a key is no scalar in the mapping that ends".to_owned());
+        }
+        let key = json::read(key)?.root().as_str().unwrap_or(key).to_owned();
+        if !keys.insert(key.clone()) {
+            return Err(format!("{key} is repeated in the mapping that ends"));
+        }
+        members.push((key, value.clone()));
+    }
+    let others = merged.iter().flat_map(|json| std::iter::once(json.root()).chain(json.root().items()));
+    for (key, value) in others.filter(|other| other.kind() == JsonKind::Object).flat_map(json_members) {
+        if keys.insert(key.clone()) {
+            members.push((key, value));
+        }
+    }
+    Ok(object(members))
+}
+
+fn json_members(value: registrar_formats::json_text::Value<'_>) -> Vec<(String, String)> {
+    value.members().map(|(key, inner)| (key.to_owned(), inner.to_text(KeyOrder::Kept))).collect()
+}
+
+/// Resolves a scalar without quotes by the core schema of YAML 1.2.
+fn plain(text: &str) -> Result<String, &'static str> {
+    let based = |prefix, base| u128::from_str_radix(text.strip_prefix(prefix)?, base).ok().map(|one| one.to_string());
+    Ok(match text {
+        "" | "~" | "null" | "Null" | "NULL" => "null".to_owned(),
+        "true" | "True" | "TRUE" | "false" | "False" | "FALSE" => text.to_lowercase(),
+        MERGE => MERGE.to_owned(),
+        _ if [".inf", ".nan"].contains(&text.trim_start_matches(['+', '-']).to_lowercase().as_str()) => {
+            return Err("JSON has no infinite or undefined number");
+        }
+        _ => based("0x", 16).or_else(|| based("0o", 8)).or_else(|| decimal(text)).unwrap_or_else(|| quoted(text)),
+    })
+}
+
+fn decimal(text: &str) -> Option<String> {
+    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    if !unsigned.starts_with(|first: char| first.is_ascii_digit() || first == '.') || text.parse::<f64>().is_err() {
+        return None;
+    }
+    let (digits, exponent) = unsigned.split_at(unsigned.find(['e', 'E']).unwrap_or(unsigned.len()));
+    let (whole, fraction) = digits.split_at(digits.find('.').unwrap_or(digits.len()));
+    let whole = Some(whole.trim_start_matches('0')).filter(|whole| !whole.is_empty()).unwrap_or("0");
+    let (sign, fraction) =
+        (if text.starts_with('-') { "-" } else { "" }, if fraction == "." { ".0" } else { fraction });
+    Some(format!("{sign}{whole}{fraction}{exponent}"))
+}

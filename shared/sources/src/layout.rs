@@ -1,0 +1,154 @@
+//! The layout of `apply`: a folder for each subject, a file for each version, and the references in `subject.json`.
+
+use crate::imports::Reader;
+use crate::input::{Reason, Syntax};
+use crate::text::{LinkedSchema, SchemaText};
+use crate::tree::unreadable;
+use registrar_client::Failure;
+use registrar_formats::NamedText;
+use registrar_model::{Level, Reference, Subject};
+use serde_json::Value;
+use std::collections::{BTreeMap, HashSet};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+pub(crate) const MANIFEST: &str = "subject.json";
+
+/// The folders of subjects, by their paths.
+#[derive(Default)]
+pub(crate) struct Layout(BTreeMap<PathBuf, SubjectFolder>);
+
+struct SubjectFolder {
+    subject: Subject,
+    manifest: Value,
+    files: BTreeMap<u32, PathBuf>,
+}
+
+/// A file as a version of its folder's subject.
+#[derive(Clone)]
+pub(crate) struct Version {
+    pub(crate) subject: String,
+    pub(crate) number: u32,
+    pub(crate) level: Option<Level>,
+}
+
+enum Step {
+    Read(Subject, Reference),
+    Keep(NamedText),
+}
+
+pub(crate) fn number_of(file: &Path) -> Option<u32> {
+    Syntax::of(file)?;
+    file.file_stem()?.to_str()?.strip_prefix('v')?.parse().ok()
+}
+
+impl SubjectFolder {
+    fn details(&self, number: u32) -> &Value {
+        &self.manifest["versions"][number.to_string()]
+    }
+
+    fn level(&self) -> Option<Level> {
+        Level::parse(&self.manifest["settings"]["config"]["compatibilityLevel"].as_str()?.to_uppercase())
+    }
+
+    /// Returns the references of a version as a stack, the first on top.
+    fn steps(&self, number: u32) -> Vec<Step> {
+        let step = |one: &Value| {
+            let (name, subject) = (one["name"].as_str()?.to_owned(), one["subject"].as_str()?.to_owned());
+            let reference = Reference { name, subject, version: one["version"].as_i64()?.try_into().ok()? };
+            Some(Step::Read(reference.target(self.subject.context()), reference))
+        };
+        self.details(number)["references"].as_array().into_iter().flatten().rev().filter_map(step).collect()
+    }
+}
+
+impl Layout {
+    /// Finds the folders of subjects among `files`. With `needs_manifest`, files such as `v1.proto` alone do not make one.
+    pub(crate) fn find(reader: &Reader<'_>, files: &[PathBuf], needs_manifest: bool) -> Result<Self, Failure> {
+        let mut folders = BTreeMap::<&Path, Vec<&PathBuf>>::new();
+        for file in files.iter().filter(|file| Syntax::of(file).is_some()) {
+            folders.entry(file.parent().unwrap_or(file)).or_default().push(file);
+        }
+        let mut layout = Self::default();
+        for (folder, all) in folders {
+            let files: BTreeMap<_, _> =
+                all.iter().filter_map(|file| Some((number_of(file)?, (*file).clone()))).collect();
+            let path = folder.join(MANIFEST);
+            let has_manifest = all.contains(&&path);
+            if files.len() + usize::from(has_manifest) < all.len() || (needs_manifest && !has_manifest) {
+                continue;
+            }
+            let mut manifest = Value::Null;
+            if has_manifest {
+                let text = reader.tree.read(&path).map_err(|error| unreadable(&path, &error))?.into_text();
+                manifest = serde_json::from_str(&text).map_err(|error| format!("{}: {error}", reader.label(&path)))?;
+            }
+            let is_member =
+                |key: &String| ["subject", "settings", "versions", "highestId", "entries"].contains(&key.as_str());
+            if manifest.as_object().is_none_or(|members| members.keys().all(is_member)) {
+                let name = folder.file_name().unwrap_or_default().to_string_lossy();
+                let subject = Subject::parse(manifest["subject"].as_str().unwrap_or(&name));
+                layout.0.insert(folder.to_owned(), SubjectFolder { subject, manifest, files });
+            }
+        }
+        Ok(layout)
+    }
+
+    fn folder_of(&self, file: &Path) -> Option<&SubjectFolder> {
+        self.0.get(file.parent()?)
+    }
+
+    /// Returns whether a file is a manifest, or a version that `apply` does not register.
+    pub(crate) fn passes_over(&self, file: &Path) -> bool {
+        let is_retired = |details: &Value| details["deleted"] == true || details["state"] == "DISABLED";
+        self.folder_of(file)
+            .is_some_and(|folder| number_of(file).is_none_or(|number| is_retired(folder.details(number))))
+    }
+
+    pub(crate) fn version(&self, file: &Path) -> Option<Version> {
+        let folder = self.folder_of(file)?;
+        let scopes = [Subject::new(folder.subject.context().clone(), ""), Subject::parse(":.:")];
+        let inherited = || scopes.iter().find_map(|scope| self.named(scope)?.level());
+        Some(Version {
+            subject: folder.subject.to_string(),
+            number: number_of(file)?,
+            level: folder.level().or_else(inherited),
+        })
+    }
+
+    pub(crate) fn versions_before(&self, file: &Path) -> Vec<&PathBuf> {
+        let before = self.folder_of(file).zip(number_of(file)).map(|(folder, number)| folder.files.range(..number));
+        before.into_iter().flatten().map(|(_, file)| file).filter(|file| !self.passes_over(file)).collect()
+    }
+
+    pub(crate) fn has_manifest(&self, file: &Path) -> bool {
+        self.folder_of(file).is_some_and(|folder| !folder.manifest.is_null())
+    }
+
+    fn named(&self, subject: &Subject) -> Option<&SubjectFolder> {
+        self.0.values().find(|folder| folder.subject == *subject)
+    }
+
+    /// Links a version by its manifest, and any other schema by the files around it.
+    pub(crate) fn link(&self, reader: &mut Reader<'_>, own: Rc<SchemaText>) -> Result<LinkedSchema, Failure> {
+        let steps = self.folder_of(own.path()).zip(number_of(own.path())).map(|(folder, number)| folder.steps(number));
+        let Some(mut steps) = steps.filter(|steps| !steps.is_empty()) else { return reader.link(own) };
+        let (mut references, mut seen) = (Vec::new(), HashSet::new());
+        while let Some(step) = steps.pop() {
+            match step {
+                Step::Keep(text) => references.push(text),
+                Step::Read(subject, Reference { name, version, .. }) if seen.insert(name.clone()) => {
+                    let number = version.unsigned_abs();
+                    let found = self.named(&subject).and_then(|folder| Some((folder, folder.files.get(&number)?)));
+                    let Some((folder, file)) = found else { continue };
+                    let schemas = reader.read(file, Reason::Named(Some(own.schema_type)));
+                    let schemas = schemas.map_err(|error| unreadable(file, &error))?;
+                    steps.extend(schemas.first().map(|one| Step::Keep(NamedText { name, text: one.text.clone() })));
+                    steps.extend(folder.steps(number));
+                }
+                Step::Read(..) => {}
+            }
+        }
+        Ok(LinkedSchema { own, references })
+    }
+}

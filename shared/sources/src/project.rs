@@ -1,0 +1,335 @@
+//! `registrar.toml`: which files count, and the subjects and settings of each.
+
+use crate::tree::{real_path, unreadable, with_slashes, without_dots};
+use glob::{MatchOptions, Pattern};
+use registrar_client::{Exit, Failure};
+use registrar_model::{ContextName, Level};
+use registrar_text::Comments;
+use serde::Deserialize;
+use serde_json::{Map, Value};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+/// The name of the configuration file.
+pub const PROJECT_FILE: &str = "registrar.toml";
+
+const PLACEHOLDERS: [&str; 5] = ["path", "stem", "folder", "record", "name"];
+
+/// The top of the file, or the section of one environment.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Section {
+    roots: Vec<PathBuf>,
+    include: Vec<PathBuf>,
+    exclude: Vec<Glob>,
+    context: Option<Context>,
+    level: Option<LevelName>,
+    normalize: Option<bool>,
+    metadata: Option<Map<String, Value>>,
+    rules: Option<Map<String, Value>>,
+    subjects: Vec<SubjectRule>,
+    environments: BTreeMap<String, Self>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct SubjectRule {
+    files: Glob,
+    subject: Option<Template>,
+    strategy: Option<Strategy>,
+    topic: Option<Template>,
+    #[serde(default)]
+    topics: Vec<Template>,
+    #[serde(default)]
+    key: bool,
+    level: Option<LevelName>,
+    normalize: Option<bool>,
+    metadata: Option<Map<String, Value>>,
+    rules: Option<Map<String, Value>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Strategy {
+    #[serde(alias = "TopicNameStrategy")]
+    Topic,
+    #[serde(alias = "RecordNameStrategy")]
+    Record,
+    #[serde(alias = "TopicRecordNameStrategy")]
+    TopicRecord,
+}
+
+/// A pattern of paths. One without a slash matches a name at any depth, and one that matches a folder matches all that is in it.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Glob(Pattern);
+
+#[derive(Deserialize)]
+#[serde(try_from = "String")]
+struct Template(String);
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(try_from = "String")]
+struct LevelName(Level);
+
+#[derive(Deserialize)]
+#[serde(try_from = "String")]
+struct Context(ContextName);
+
+/// The configuration of a tree in one environment. Without a file it is empty.
+#[derive(Default)]
+pub struct Project {
+    /// The folder of the file, to which its paths are relative.
+    folder: Option<PathBuf>,
+    section: Section,
+}
+
+/// What the configuration says about one schema.
+#[derive(Clone, Default)]
+pub(crate) struct Settings {
+    pub(crate) level: Option<Level>,
+    pub(crate) normalize: Option<bool>,
+    pub(crate) metadata: Option<Map<String, Value>>,
+    pub(crate) rules: Option<Map<String, Value>>,
+}
+
+/// The values for the placeholders of a template.
+pub(crate) struct Names<'a> {
+    /// The import path, or the path below the root.
+    pub(crate) path: &'a str,
+    pub(crate) record: &'a dyn Fn() -> Option<String>,
+}
+
+impl TryFrom<String> for Glob {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        let bare = text.trim_start_matches("./").trim_end_matches('/');
+        let anchored = if text.trim_end_matches('/').contains('/') { bare.to_owned() } else { format!("**/{bare}") };
+        Pattern::new(anchored.trim_start_matches('/')).map(Self).map_err(|error| format!("{text}: {}", error.msg))
+    }
+}
+
+impl TryFrom<String> for Template {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        let rest = PLACEHOLDERS.iter().fold(text.clone(), |rest, name| rest.replace(&format!("{{{name}}}"), "x"));
+        if rest.is_empty() || rest.contains(['{', '}']) {
+            return Err(format!("a template is a name with the placeholders {{{}}}", PLACEHOLDERS.join("}, {")));
+        }
+        Ok(Self(text))
+    }
+}
+
+impl TryFrom<String> for LevelName {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        Level::parse(&text.to_uppercase()).map(Self).ok_or_else(|| format!("{text} is no compatibility level"))
+    }
+}
+
+impl TryFrom<String> for Context {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        ContextName::parse_lenient(&text).map(Self).ok_or_else(|| format!("{text} is no name of a context"))
+    }
+}
+
+impl Template {
+    fn filled(&self, names: &Names<'_>) -> Result<String, String> {
+        let path = Path::new(names.path);
+        let part = |part: Option<&std::ffi::OsStr>| part.map(|part| part.to_string_lossy().into_owned());
+        let mut text = self.0.clone();
+        for name in PLACEHOLDERS.into_iter().filter(|name| self.0.contains(&format!("{{{name}}}"))) {
+            let value = match name {
+                "path" => Some(names.path.to_owned()),
+                "stem" => part(path.file_stem()),
+                "folder" => part(path.parent().and_then(Path::file_name)),
+                "record" => (names.record)(),
+                _ => (names.record)().and_then(|full| full.rsplit('.').next().map(str::to_owned)),
+            };
+            text = text.replace(&format!("{{{name}}}"), &value.ok_or_else(|| format!("it has no {{{name}}}"))?);
+        }
+        Ok(text)
+    }
+}
+
+impl SubjectRule {
+    /// Returns no templates if the rule has only settings.
+    fn templates(&self) -> Result<Vec<Template>, &'static str> {
+        let topics: Vec<_> = self.topic.iter().chain(&self.topics).collect();
+        let ending = match (&self.subject, self.strategy, topics.is_empty()) {
+            (subject, None, true) => return Ok(subject.iter().map(|one| Template(one.0.clone())).collect()),
+            (Some(_), ..) => return Err("has a subject, and also a strategy or a topic"),
+            (None, Some(Strategy::Record), true) => return Ok(vec![Template("{record}".to_owned())]),
+            (None, Some(Strategy::Record), false) => return Err("has a topic, which the strategy record does not use"),
+            (None, Some(_), true) => return Err("needs a topic for its strategy"),
+            (None, Some(Strategy::TopicRecord), false) => "{record}",
+            (None, _, false) if self.key => "key",
+            (None, _, false) => "value",
+        };
+        Ok(topics.iter().map(|topic| Template(format!("{}-{ending}", topic.0))).collect())
+    }
+}
+
+impl Section {
+    /// An environment replaces single values, adds to lists and tables, and has the first say about subjects.
+    fn overlaid(mut self, over: Self) -> Self {
+        self.include.extend(over.include);
+        self.exclude.extend(over.exclude);
+        Self {
+            roots: if over.roots.is_empty() { self.roots } else { over.roots },
+            context: over.context.or(self.context),
+            level: over.level.or(self.level),
+            normalize: over.normalize.or(self.normalize),
+            metadata: merged(self.metadata, over.metadata),
+            rules: merged(self.rules, over.rules),
+            subjects: over.subjects.into_iter().chain(self.subjects).collect(),
+            ..self
+        }
+    }
+
+    fn check(&self) -> Result<(), String> {
+        let tables = self.subjects.iter().map(|rule| (&rule.metadata, &rule.rules));
+        for (metadata, rules) in tables.chain([(&self.metadata, &self.rules)]) {
+            only_members("metadata", metadata.as_ref(), ["properties", "tags", "sensitive"])?;
+            only_members("rules", rules.as_ref(), ["domainRules", "migrationRules", "encodingRules"])?;
+        }
+        let check = |rule: &SubjectRule| {
+            rule.templates().map(drop).map_err(|why| format!("the rule for {} {why}", rule.files.0))
+        };
+        self.subjects.iter().try_for_each(check)
+    }
+}
+
+/// A registry would drop a mistyped member in silence.
+fn only_members(table: &str, members: Option<&Map<String, Value>>, known: [&str; 3]) -> Result<(), String> {
+    let unknown = members.into_iter().flat_map(Map::keys).find(|key| !known.contains(&key.as_str()));
+    unknown.map_or(Ok(()), |key| Err(format!("{table} has no member {key}, but {}", known.join(", "))))
+}
+
+fn merged(base: Option<Map<String, Value>>, over: Option<Map<String, Value>>) -> Option<Map<String, Value>> {
+    let Some(mut base) = base else { return over };
+    for (key, value) in over.into_iter().flatten() {
+        match (base.get_mut(&key), value) {
+            (Some(Value::Object(inner)), Value::Object(more)) => inner.extend(more),
+            (_, value) => drop(base.insert(key, value)),
+        }
+    }
+    Some(base)
+}
+
+impl Project {
+    /// Reads `file`, or else the nearest `registrar.toml` at or above `near` within its repository, or in the working directory.
+    pub fn find(file: Option<&Path>, near: &Path, environment: Option<&str>) -> Result<Self, Failure> {
+        let near = real_path(near)?;
+        let mut is_inside = true;
+        let folders =
+            near.ancestors().take_while(|folder| std::mem::replace(&mut is_inside, !folder.join(".git").exists()));
+        let nearest =
+            folders.chain([Path::new("")]).map(|folder| folder.join(PROJECT_FILE)).find(|file| file.is_file());
+        match (file.or(nearest.as_deref()), environment) {
+            (Some(file), _) => Self::read(file, environment),
+            (None, Some(name)) => {
+                Err(Exit::Usage.because(format!("there is no {PROJECT_FILE} with the environment {name}")))
+            }
+            (None, None) => Ok(Self::default()),
+        }
+    }
+
+    fn read(file: &Path, environment: Option<&str>) -> Result<Self, Failure> {
+        let refused = |why: String| Exit::Usage.because(format!("{}: {why}", file.display()));
+        let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
+        let text = text.map_err(|error| unreadable(file, &error))?;
+        let mut section: Section = toml::from_str(&text).map_err(|error| {
+            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+            refused(format!("line {}: {}", before.matches('\n').count() + 1, error.message()))
+        })?;
+        section.environments.values().chain([&section]).try_for_each(Section::check).map_err(refused)?;
+        if let Some(name) = environment {
+            let known = section.environments.keys().cloned().collect::<Vec<_>>().join(", ");
+            let over = section.environments.remove(name);
+            section =
+                section.overlaid(over.ok_or_else(|| refused(format!("it has no environment {name}, but [{known}]")))?);
+        }
+        let folder = real_path(&Path::new(".").join(file.parent().unwrap_or(file)))?;
+        for path in section.roots.iter_mut().chain(&mut section.include) {
+            *path = real_path(&folder.join(&*path))?;
+            if !path.is_dir() {
+                return Err(refused(format!("{} is no folder", path.display())));
+            }
+        }
+        Ok(Self { folder: Some(folder), section })
+    }
+
+    /// Adds the exclusions of the command line.
+    pub fn exclude(&mut self, globs: &[Glob]) {
+        self.section.exclude.extend_from_slice(globs);
+    }
+
+    /// Returns what a command reads if it is given no path.
+    pub fn default_paths(&self) -> Vec<PathBuf> {
+        let here = std::env::current_dir().unwrap_or_default();
+        let near =
+            |path: &PathBuf| path.strip_prefix(&here).map_or_else(|_| path.clone(), |rest| Path::new(".").join(rest));
+        match (&self.section.roots[..], &self.folder) {
+            ([], None) => vec![".".into()],
+            ([], Some(folder)) => vec![near(folder)],
+            (roots, _) => roots.iter().map(near).collect(),
+        }
+    }
+
+    pub(crate) fn exists(&self) -> bool {
+        self.folder.is_some()
+    }
+
+    pub(crate) fn roots(&self) -> &[PathBuf] {
+        &self.section.roots
+    }
+
+    pub(crate) fn include(&self) -> &[PathBuf] {
+        &self.section.include
+    }
+
+    pub(crate) fn context(&self) -> ContextName {
+        self.section.context.as_ref().map_or_else(ContextName::default_context, |context| context.0.clone())
+    }
+
+    /// A pattern may begin at the file's own folder, at the folder that the command reads, or at the working directory.
+    fn matches(&self, glob: &Glob, file: &Path, root: &Path) -> bool {
+        let options = MatchOptions { require_literal_separator: true, ..MatchOptions::new() };
+        let start = self.folder.clone().or_else(|| std::env::current_dir().ok());
+        let bases = start.iter().map(PathBuf::as_path).chain([root]).chain(self.roots().iter().map(PathBuf::as_path));
+        let mut paths = bases.filter_map(|base| file.strip_prefix(base).ok()).flat_map(Path::ancestors);
+        paths.any(|path| {
+            !path.as_os_str().is_empty() && glob.0.matches_with(&with_slashes(&without_dots(path)), options)
+        })
+    }
+
+    pub(crate) fn excludes(&self, file: &Path, root: &Path) -> bool {
+        self.section.exclude.iter().any(|glob| self.matches(glob, file, root))
+    }
+
+    fn rule(&self, file: &Path, root: &Path) -> Option<&SubjectRule> {
+        self.section.subjects.iter().find(|rule| self.matches(&rule.files, file, root))
+    }
+
+    /// Returns the subjects that the first matching rule gives a file, without their context.
+    pub(crate) fn subjects(&self, file: &Path, root: &Path, names: &Names<'_>) -> Result<Vec<String>, String> {
+        let templates = self.rule(file, root).map(SubjectRule::templates).transpose()?;
+        templates.iter().flatten().map(|template| template.filled(names)).collect()
+    }
+
+    pub(crate) fn settings(&self, file: &Path, root: &Path) -> Settings {
+        let (rule, all) = (self.rule(file, root), &self.section);
+        Settings {
+            level: rule.and_then(|rule| rule.level).or(all.level).map(|level| level.0),
+            normalize: rule.and_then(|rule| rule.normalize).or(all.normalize),
+            metadata: merged(all.metadata.clone(), rule.and_then(|rule| rule.metadata.clone())),
+            rules: merged(all.rules.clone(), rule.and_then(|rule| rule.rules.clone())),
+        }
+    }
+}

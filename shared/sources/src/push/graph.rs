@@ -1,0 +1,258 @@
+//! The schemas of a tree with their subjects and references, in an order in which a registry takes them.
+
+use crate::imports::{Import, Reader};
+use crate::project::{Names, Project, Settings};
+use crate::review::{Finding, SchemaReport};
+use crate::subjects::{ImportRoots, path_below, record_of};
+use crate::text::{LinkedSchema, SchemaText};
+use registrar_client::Failure;
+use registrar_formats::NamedText;
+use registrar_model::{ContextName, SchemaType, Subject};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::path::PathBuf;
+use std::rc::Rc;
+
+/// A schema of a file.
+pub(crate) struct Unit {
+    pub(crate) schema: LinkedSchema,
+    /// The names of its references, with the places of their units.
+    pub(crate) imports: Vec<(String, usize)>,
+    /// The folder at which its path begins.
+    pub(crate) root: PathBuf,
+    pub(crate) subjects: Vec<String>,
+    pub(crate) settings: Settings,
+    /// The length of the longest chain of its imports. `None` in or above a circle.
+    pub(crate) depth: Option<usize>,
+    pub(crate) fault: Option<Finding>,
+    /// The reader that has found it.
+    reader: usize,
+}
+
+pub(crate) struct Graph {
+    pub(crate) units: Vec<Unit>,
+    context: ContextName,
+}
+
+fn qualified(context: &ContextName, name: &str) -> String {
+    if name.starts_with(":.") { name.to_owned() } else { Subject::new(context.clone(), name).to_string() }
+}
+
+impl Graph {
+    /// Takes schemas, each with the place of its reader, and adds all that they import.
+    pub(crate) fn new(
+        readers: &mut [Reader<'_>],
+        schemas: Vec<(usize, Rc<SchemaText>)>,
+        project: &Project,
+        context: ContextName,
+    ) -> Result<Self, Failure> {
+        let (mut graph, mut places, mut roots) =
+            (Self { units: Vec::new(), context }, HashMap::new(), ImportRoots::default());
+        let mut place_of = |units: &mut Vec<Unit>, reader, own: Rc<SchemaText>| {
+            *places.entry(own.identity()).or_insert_with(|| {
+                units.push(Unit::new(reader, own));
+                units.len() - 1
+            })
+        };
+        for (reader, own) in schemas {
+            place_of(&mut graph.units, reader, own);
+        }
+        let mut next = 0;
+        while let Some(Unit { schema, reader, .. }) = graph.units.get(next) {
+            let (own, reader) = (Rc::clone(&schema.own), *reader);
+            let imports = references_of(&mut readers[reader], &own)?;
+            roots.learn(&own, &imports);
+            let imports =
+                imports.into_iter().map(|one| (one.name, place_of(&mut graph.units, reader, one.schema))).collect();
+            graph.units[next].imports = imports;
+            graph.units[next].schema = readers[reader].link(own)?;
+            next += 1;
+        }
+        graph.order();
+        graph.name(readers, project, &roots);
+        graph.settle_references();
+        Ok(graph)
+    }
+
+    fn order(&mut self) {
+        for depth in 0.. {
+            let is_ready = |unit: &Unit| {
+                unit.depth.is_none() && unit.imports.iter().all(|(_, to)| self.units[*to].depth.is_some())
+            };
+            let ready: Vec<_> = (0..self.units.len()).filter(|&place| is_ready(&self.units[place])).collect();
+            if ready.is_empty() {
+                break;
+            }
+            for place in ready {
+                self.units[place].depth = Some(depth);
+            }
+        }
+        for place in 0..self.units.len() {
+            let (mut chain, mut at) = (Vec::new(), Some(place).filter(|&place| self.units[place].depth.is_none()));
+            while let Some(here) = at {
+                at = self.units[here]
+                    .imports
+                    .iter()
+                    .map(|(_, to)| *to)
+                    .find(|&to| self.units[to].depth.is_none() && !chain.contains(&here));
+                chain.push(here);
+            }
+            if !chain.is_empty() {
+                let labels: Vec<_> = chain.iter().map(|&one| self.units[one].schema.own.label.as_str()).collect();
+                let why = format!(
+                    "a registry cannot hold a circle of references: {}; put these types into one file",
+                    labels.join(" -> ")
+                );
+                self.units[place].fault = Some(Finding::new("REFERENCE_CIRCLE", why));
+            }
+        }
+    }
+
+    fn name(&mut self, readers: &[Reader<'_>], project: &Project, roots: &ImportRoots) {
+        // A serializer looks for an imported Protobuf file under its import path, whatever other subjects it has.
+        let mut import_paths = BTreeMap::<usize, Vec<String>>::new();
+        for unit in self.units.iter().filter(|unit| unit.schema.own.schema_type == SchemaType::Protobuf) {
+            unit.imports.iter().for_each(|(name, to)| import_paths.entry(*to).or_default().push(name.clone()));
+        }
+        for (place, unit) in self.units.iter_mut().enumerate() {
+            let (reader, file) = (&readers[unit.reader], unit.schema.own.path());
+            unit.root = roots.root_of(&unit.schema, project, reader);
+            unit.settings = project.settings(file, &reader.roots[0]);
+            let path = path_below(file, &unit.root);
+            let named =
+                project.subjects(file, &reader.roots[0], &Names { path: &path, record: &|| record_of(&unit.schema) });
+            let mut names = named.unwrap_or_else(|why| {
+                let message = format!("its rule in registrar.toml gives it no subject: {why}");
+                // An invalid schema has no name either, and that is the better report.
+                unit.fault =
+                    unit.fault.take().or(unit.schema.parsed().is_ok().then(|| Finding::new("NO_SUBJECT", message)));
+                Vec::new()
+            });
+            names.extend(import_paths.remove(&place).unwrap_or_default());
+            if names.is_empty() {
+                names.push(unit.schema.own.record_name().map_or(path, str::to_owned));
+            }
+            let mut seen = HashSet::new();
+            unit.subjects = names
+                .iter()
+                .map(|name| qualified(&self.context, name))
+                .filter(|one| seen.insert(one.clone()))
+                .collect();
+        }
+    }
+
+    /// A registry keeps one text for each name, the first that it meets. Two folders may each have a `common.json`, so the order of
+    /// the references decides whether every name leads to the right file.
+    fn settle_references(&mut self) {
+        let mut order: Vec<_> = (0..self.units.len()).filter(|&place| self.units[place].depth.is_some()).collect();
+        order.sort_by_key(|&place| self.units[place].depth);
+        for place in order {
+            if self.shadowed(place).is_some() {
+                let mut imports = std::mem::take(&mut self.units[place].imports);
+                imports.sort_by_key(|(name, to)| (self.units[*to].depth, name.matches('/').count()));
+                self.units[place].imports = imports;
+            }
+            if let Some(name) = self.shadowed(place) {
+                let why = format!(
+                    "{name} means two different files among its imports, and a registry keeps one for each name; rename one"
+                );
+                self.units[place].fault = Some(Finding::new("AMBIGUOUS_REFERENCE", why));
+            }
+            self.units[place].schema.references = self.texts_behind(&self.units[place].imports);
+        }
+    }
+
+    /// Returns the texts that a registry finds behind references.
+    pub(super) fn texts_behind(&self, imports: &[(String, usize)]) -> Vec<NamedText> {
+        let (mut all, mut seen) = (Vec::new(), HashSet::new());
+        for (name, to) in imports {
+            let schema = &self.units[*to].schema;
+            if seen.insert(name) {
+                all.extend(schema.references.iter().filter(|one| seen.insert(&one.name)).cloned());
+                all.push(NamedText { name: name.clone(), text: schema.own.text.clone() });
+            }
+        }
+        all
+    }
+
+    fn shadowed(&self, place: usize) -> Option<String> {
+        let (unit, met) = (&self.units[place], self.texts_behind(&self.units[place].imports));
+        let differs = |wanted: &&NamedText| met.iter().any(|one| one.name == wanted.name && one.text != wanted.text);
+        unit.schema.references.iter().find(differs).map(|wanted| wanted.name.clone())
+    }
+
+    /// Returns the subject that a reference of this name points to.
+    pub(crate) fn subject_of(&self, name: &str, place: usize) -> &str {
+        let (unit, by_name) = (&self.units[place], qualified(&self.context, name));
+        unit.subjects.iter().find(|subject| **subject == by_name).unwrap_or(&unit.subjects[0])
+    }
+
+    /// Names a schema that a file outside the graph imports by `name`, and before took from the subject `before`.
+    pub(super) fn use_as_import(&mut self, place: usize, name: &str, before: Option<String>) {
+        let unit = &mut self.units[place];
+        let by_path = (unit.schema.own.schema_type == SchemaType::Protobuf).then(|| qualified(&self.context, name));
+        if let Some(subject) = before.or(by_path) {
+            unit.subjects = vec![subject];
+        }
+    }
+
+    /// Gives a fault to each schema whose subject an earlier one has.
+    pub(crate) fn refuse_shared_subjects(&mut self) {
+        let mut owners = HashMap::<String, String>::new();
+        for unit in &mut self.units {
+            let label = &unit.schema.own.label;
+            for subject in &unit.subjects {
+                let first = owners.entry(subject.clone()).or_insert_with(|| label.clone());
+                if first != label {
+                    let why = format!(
+                        "{first} and {label} both have the subject {subject}; exclude one, or name it in registrar.toml"
+                    );
+                    unit.fault = Some(Finding::new("SUBJECT_TAKEN", why));
+                }
+            }
+        }
+    }
+}
+
+impl Unit {
+    fn new(reader: usize, own: Rc<SchemaText>) -> Self {
+        Self {
+            schema: LinkedSchema { own, references: Vec::new() },
+            imports: Vec::new(),
+            root: PathBuf::new(),
+            subjects: Vec::new(),
+            settings: Settings::default(),
+            depth: None,
+            fault: None,
+            reader,
+        }
+    }
+
+    /// Returns what keeps any registry from taking it.
+    pub(crate) fn take_fault(&mut self) -> Option<SchemaReport> {
+        let own = &self.schema.own;
+        match (&own.fault, self.fault.take()) {
+            (Some(why), _) => Some(SchemaReport::invalid(own, why)),
+            (None, fault) => fault.map(|finding| SchemaReport::failed(&own.label, "refused", finding)),
+        }
+    }
+}
+
+/// Returns the direct imports. The `$ref` of an imported document is resolved from the top, so the top also names the documents that
+/// have another name from there.
+pub(super) fn references_of(reader: &mut Reader<'_>, own: &Rc<SchemaText>) -> Result<Vec<Import>, Failure> {
+    let mut direct = reader.direct_imports(own)?;
+    if own.schema_type != SchemaType::Json {
+        return Ok(direct);
+    }
+    let all = reader.all_imports(own)?;
+    let mut known: HashSet<_> = direct.iter().map(|one| one.name.clone()).collect();
+    for user in &all {
+        for Import { name: written, schema } in reader.direct_imports(&user.schema)? {
+            let name = user.name_of(&written);
+            if name != written && known.insert(name.clone()) {
+                direct.push(Import { name, schema });
+            }
+        }
+    }
+    Ok(direct)
+}

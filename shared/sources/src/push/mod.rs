@@ -1,0 +1,256 @@
+//! Registers a tree as it lies. `graph` orders and names its schemas, [`Push::plan`] asks the registry and checks everything, and
+//! [`Push::write`] registers. `single` does the same for one file and a given subject.
+
+pub(crate) mod graph;
+mod single;
+mod step;
+
+pub use single::{GivenReference, Submission};
+pub use step::{Action, Step};
+
+use crate::registered::{self, cause_first};
+use crate::review::{Finding, SchemaReport, SubjectCheck, level_in};
+use crate::search::{Listing, Search};
+use crate::tree::FileTree;
+use futures_util::{StreamExt, stream};
+use graph::{Graph, Unit};
+use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
+use registrar_api::SchemaReference;
+use registrar_client::calls::{self, Setting};
+use registrar_client::{Exit, Failure, RegistryClient, Transport};
+use registrar_model::{Level, SchemaType, Subject};
+use serde_json::{Value, json};
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, HashMap};
+use std::path::PathBuf;
+
+const BAR: &str = "{msg:13} {wide_bar} {pos}/{len}, {per_sec:0}, {eta} left";
+
+/// A tree on its way into a registry.
+pub struct Push<'a> {
+    client: &'a RegistryClient,
+    graph: Graph,
+    /// The version that each subject has of its schema.
+    versions: RefCell<HashMap<String, u32>>,
+    options: PushOptions,
+}
+
+/// How a tree is pushed.
+#[derive(Clone, Copy)]
+pub struct PushOptions {
+    /// How many calls run at one time.
+    pub parallel: usize,
+    /// Whether a file may equal a version that is not the latest.
+    pub allows_older: bool,
+    /// Takes a line for the user.
+    pub note: fn(&str),
+}
+
+/// Reads the schemas at `paths`, and all that they import.
+pub(crate) fn read_tree(search: &Search, paths: &[PathBuf], note: fn(&str)) -> Result<Graph, Failure> {
+    let (mut readers, mut all) = (Vec::new(), Vec::new());
+    for path in paths {
+        let Listing { reader, layout, schemas, rest } = search.list(&FileTree::Disk, "", path)?;
+        if let Some(own) = schemas.iter().find(|own| layout.has_manifest(own.path())) {
+            return Err(
+                Exit::Usage.because(format!("{} is a version beside a subject.json; use `registrar apply`", own.label))
+            );
+        }
+        rest.omissions().iter().for_each(|line| note(line));
+        if schemas.is_empty() {
+            rest.filled(path)?;
+        }
+        all.extend(schemas.into_iter().map(|own| (readers.len(), own)));
+        readers.push(reader);
+    }
+    Graph::new(&mut readers, all, &search.project, search.project.context())
+}
+
+/// Returns a reference as serializers write it: without the context that it shares with its user.
+fn reference(user: &str, name: &str, target: &str, version: u32) -> SchemaReference<'static> {
+    let parsed = Subject::parse(target);
+    let subject = if parsed.context() == Subject::parse(user).context() { parsed.name() } else { target };
+    SchemaReference { name: name.to_owned().into(), subject: subject.to_owned().into(), version: version.cast_signed() }
+}
+
+impl Unit {
+    /// A Protobuf serializer sends a descriptor, whose text equals that of the file only if both are normalized.
+    fn is_normalized(&self) -> bool {
+        let by_default = || {
+            self.schema.own.schema_type == SchemaType::Protobuf
+                && self.schema.parsed().is_ok_and(|one| one.normalized().is_ok())
+        };
+        self.settings.normalize.unwrap_or_else(by_default)
+    }
+}
+
+impl<'a> Push<'a> {
+    /// Reads the files. Nothing is called yet.
+    pub fn new(
+        client: &'a RegistryClient,
+        search: &Search,
+        paths: &[PathBuf],
+        options: PushOptions,
+    ) -> Result<Self, Failure> {
+        let mut graph = read_tree(search, paths, options.note)?;
+        graph.refuse_shared_subjects();
+        Ok(Self { client, graph, versions: RefCell::default(), options })
+    }
+
+    /// Returns a step for each subject, imports first. It writes nothing.
+    pub async fn plan(&mut self) -> Result<Vec<Step>, Failure> {
+        let mut steps = Vec::new();
+        for (place, unit) in self.graph.units.iter_mut().enumerate() {
+            let mut fault = unit.take_fault();
+            for subject in unit.subjects.iter().take(if fault.is_some() { 1 } else { usize::MAX }) {
+                let mut step = Step::new(place, subject, &unit.schema.own.label);
+                if let Some(report) = fault.take() {
+                    step.refuse(report);
+                }
+                steps.push(step);
+            }
+        }
+        steps.sort_by_cached_key(|step| (self.graph.units[step.unit].depth, step.subject.clone()));
+        let open = steps.iter_mut().filter(|step| step.action != Action::Refused).collect();
+        self.in_waves("comparing", open, async |step| self.compare(step).await).await?;
+        Ok(steps)
+    }
+
+    /// Makes the changes of a plan without refusals, and marks each step that is written.
+    pub async fn write(&self, plan: &mut [Step]) -> Result<(), Failure> {
+        let changes = plan.iter_mut().filter(|step| step.is_change()).collect();
+        self.in_waves("registering", changes, async |step| self.carry_out(step).await).await
+    }
+
+    /// Ends the steps of each depth before those of the next. After a failure nothing new begins, and the running calls end.
+    async fn in_waves(
+        &self,
+        label: &'static str,
+        steps: Vec<&mut Step>,
+        work: impl AsyncFn(&mut Step) -> Result<(), Failure>,
+    ) -> Result<(), Failure> {
+        let style = ProgressStyle::with_template(BAR).map_err(|error| error.to_string())?;
+        let bar = ProgressBar::new(steps.len() as u64)
+            .with_style(style)
+            .with_message(label)
+            .with_finish(ProgressFinish::AndClear);
+        let mut waves = BTreeMap::<_, Vec<_>>::new();
+        for step in steps {
+            waves.entry(self.graph.units[step.unit].depth).or_default().push(step);
+        }
+        let (has_failed, mut first, work) = (Cell::new(false), Ok(()), &work);
+        for wave in waves.into_values() {
+            let calls = wave.into_iter().take_while(|_| !has_failed.get()).map(|step| async move {
+                work(&mut *step)
+                    .await
+                    .map_err(|why| why.exit.because(format!("{} as {}: {why}", step.file, step.subject)))
+            });
+            let mut ended = stream::iter(calls).buffer_unordered(self.options.parallel);
+            while let Some(result) = ended.next().await {
+                first = first.and(result);
+                has_failed.set(first.is_err());
+                bar.inc(1);
+            }
+        }
+        first
+    }
+
+    /// Returns `None` while the registry lacks an import.
+    fn body(&self, unit: &Unit, subject: &str) -> Option<Value> {
+        let versions = self.versions.borrow();
+        let references = unit.imports.iter().map(|(name, to)| {
+            let target = self.graph.subject_of(name, *to);
+            Some(reference(subject, name, target, *versions.get(target)?))
+        });
+        let mut body = unit.schema.own.request(&references.collect::<Option<Vec<_>>>()?);
+        for (name, table) in [("metadata", &unit.settings.metadata), ("ruleSet", &unit.settings.rules)] {
+            if let Some(table) = table {
+                body[name] = json!(table);
+            }
+        }
+        Some(body)
+    }
+
+    /// Returns the version and id of a schema in a subject. Another tool may have registered it without normalizing.
+    async fn look_up(&self, unit: &Unit, subject: &str, body: &Value) -> Result<Option<(u32, u32)>, Failure> {
+        let mut newest = None;
+        for normalize in [false].into_iter().chain(unit.is_normalized().then_some(true)) {
+            let call = calls::look_up(subject, body.clone()).flag("normalize", normalize);
+            newest =
+                newest.max(registered::find(self.client, subject, call).await?.map(|found| (found.version, found.id)));
+        }
+        Ok(newest)
+    }
+
+    async fn compare(&self, step: &mut Step) -> Result<(), Failure> {
+        let (unit, subject) = (&self.graph.units[step.unit], step.subject.clone());
+        let mut level = unit.settings.level;
+        if level.is_some() && level == level_in(&registered::config(self.client, &subject).await?) {
+            level = None;
+        }
+        step.level = level.map(Level::name);
+        step.latest = registered::latest(self.client, &subject).await?.map(|found| found.version);
+        let body = self.body(unit, &subject);
+        if let Some(body) = body
+            .as_ref()
+            .filter(|_| step.latest.is_some() && unit.schema.parsed().is_ok_and(|one| one.validate(false).is_ok()))
+            && let Some((version, id)) = self.look_up(unit, &subject, body).await?
+        {
+            self.found(step, version, id);
+            return Ok(());
+        }
+        match unit.schema.validated() {
+            Err(why) => step.refuse(SchemaReport::invalid(&unit.schema.own, &why)),
+            Ok(_) if step.latest.is_none() => {}
+            Ok(_) => {
+                let check = SubjectCheck {
+                    client: self.client,
+                    subject: &subject,
+                    level,
+                    policy: None,
+                    note: self.options.note,
+                };
+                step.action = Action::Update;
+                step.refuse(check.judge(&unit.schema, body).await?);
+            }
+        }
+        Ok(())
+    }
+
+    fn found(&self, step: &mut Step, version: u32, id: u32) {
+        self.versions.borrow_mut().insert(step.subject.clone(), version);
+        (step.version, step.id, step.action) = (Some(version), Some(id), Action::Unchanged);
+        let Some(latest) = step.latest.filter(|&latest| latest > version) else { return };
+        step.action = Action::Older;
+        if !self.options.allows_older {
+            let why = format!(
+                "it equals version {version}, but the latest stays {latest}; change the file, delete the later versions, or give --allow-older"
+            );
+            step.refuse(SchemaReport::failed(&step.file, "older", Finding::new("OLDER_VERSION", why)));
+        }
+    }
+
+    async fn carry_out(&self, step: &mut Step) -> Result<(), Failure> {
+        let (unit, subject) = (&self.graph.units[step.unit], &step.subject);
+        if let Some(level) = step.level {
+            self.client.call(calls::set(Setting::Config, subject, json!({"compatibility": level}))).await?;
+            step.is_level_written = true;
+        }
+        if step.version.is_some() {
+            return Ok(());
+        }
+        let body = self.body(unit, subject).ok_or("an import is not found after its registration")?;
+        let call = calls::register(subject, body.clone()).flag("normalize", unit.is_normalized());
+        let answer = self.client.call(call.whole()).await.map_err(cause_first)?.json;
+        step.is_written = true;
+        let number = |name: &str| answer[name].as_u64().and_then(|number| u32::try_from(number).ok());
+        // Most registries answer a registration with the id alone.
+        let (version, id) = match number("version").zip(number("id")) {
+            Some(found) => found,
+            None => self.look_up(unit, subject, &body).await?.ok_or("it is not found after its registration")?,
+        };
+        self.versions.borrow_mut().insert(subject.clone(), version);
+        (step.version, step.id) = (Some(version), Some(id));
+        Ok(())
+    }
+}

@@ -1,0 +1,234 @@
+//! One file for a given subject, as `register`, `lookup` and `check --subject` send it, with the files that it uses.
+
+use super::graph::{Graph, references_of};
+use super::step::{Action, Step};
+use super::{Push, PushOptions, reference};
+use crate::imports::Import;
+use crate::registered::{self, cause_first};
+use crate::review::{Style, SubjectCheck};
+use crate::search::{Listing, Search, outermost};
+use crate::text::{LinkedSchema, SchemaText};
+use crate::tree::FileTree;
+use registrar_api::{RegisterSchemaResponse, SchemaReference};
+use registrar_client::{Exit, Failure, RegistryClient, Transport, calls};
+use registrar_model::{Reference, SchemaType, Subject};
+use serde_json::{Value, json};
+use std::cell::RefCell;
+use std::path::Path;
+use std::rc::Rc;
+
+/// A registered schema that the user names as a reference.
+#[derive(Clone, Debug)]
+pub struct GivenReference {
+    /// The name in the text.
+    pub name: String,
+    /// The subject.
+    pub subject: String,
+    /// `None` for the latest.
+    pub version: Option<i32>,
+}
+
+/// A schema with its references: those that the user gives, and the local files for all other names.
+pub struct Submission<'a> {
+    subject: String,
+    schema: LinkedSchema,
+    given: Vec<SchemaReference<'static>>,
+    /// The names of the local imports, with the places of their units.
+    local: Vec<(String, usize)>,
+    imports: Push<'a>,
+}
+
+fn only_schema(listing: &Listing<'_>) -> Result<Rc<SchemaText>, Failure> {
+    if listing.rest.is_folder {
+        return Err(Exit::Usage.because("give one schema, not a folder; `registrar push` registers a folder"));
+    }
+    Ok(Rc::clone(&listing.schemas[outermost(&listing.schemas)?]))
+}
+
+async fn numbered(
+    client: &RegistryClient,
+    user: &str,
+    given: &[GivenReference],
+) -> Result<Vec<SchemaReference<'static>>, Failure> {
+    let mut all = Vec::new();
+    for GivenReference { name, subject, version } in given.iter().cloned() {
+        let mut one = Reference { name, subject, version: version.unwrap_or(-1) };
+        // Not every registry takes -1 for the latest.
+        if version.is_none() {
+            let target = one.target(Subject::parse(user).context()).to_string();
+            let missing =
+                || Exit::NotFound.because(format!("the reference {} needs {target}, which has no version", one.name));
+            one.version = registered::latest(client, &target).await?.ok_or_else(missing)?.version.cast_signed();
+        }
+        all.push(SchemaReference { name: one.name.into(), subject: one.subject.into(), version: one.version });
+    }
+    Ok(all)
+}
+
+impl GivenReference {
+    /// Returns the body of a request to a registrar, which takes -1 for the latest version. It has no references but these.
+    pub fn request(search: &Search, path: &Path, given: &[Self]) -> Result<Value, Failure> {
+        let own = only_schema(&search.list(&FileTree::Disk, "", path)?)?;
+        if let Some(why) = &own.fault {
+            return Err(format!("{}: {why}", own.label).into());
+        }
+        let written = |one: &Self| SchemaReference {
+            name: one.name.clone().into(),
+            subject: one.subject.clone().into(),
+            version: one.version.unwrap_or(-1),
+        };
+        Ok(own.request(&given.iter().map(written).collect::<Vec<_>>()))
+    }
+
+    /// Returns a schema with these references. Its local imports stay only if it needs them too.
+    pub async fn link(
+        client: &RegistryClient,
+        subject: &str,
+        given: &[Self],
+        schema: LinkedSchema,
+    ) -> Result<LinkedSchema, Failure> {
+        if given.is_empty() {
+            return Ok(schema);
+        }
+        let references = client.referenced_texts(Some(subject), numbered(client, subject, given).await?).await?;
+        let mut linked = LinkedSchema { own: schema.own, references };
+        if linked.validated().is_err() {
+            let is_given = |name: &str| linked.references.iter().any(|one| one.name == name);
+            let local: Vec<_> = schema.references.into_iter().filter(|one| !is_given(&one.name)).collect();
+            linked.references.extend(local);
+        }
+        Ok(linked)
+    }
+}
+
+impl<'a> Submission<'a> {
+    /// Reads a file, or stdin for `-`.
+    pub async fn new(
+        client: &'a RegistryClient,
+        search: &Search,
+        (subject, path): (&str, &Path),
+        given: &[GivenReference],
+        note: fn(&str),
+    ) -> Result<Self, Failure> {
+        let listing = search.list(&FileTree::Disk, "", path)?;
+        let (own, mut reader) = (only_schema(&listing)?, listing.reader);
+        let given = numbered(client, subject, given).await?;
+        let mut schema = LinkedSchema { own: Rc::clone(&own), references: Vec::new() };
+        let is_given = |name: &String| given.iter().any(|one| one.name == name.as_str());
+        let mut is_complete = own.links.needed.iter().all(is_given);
+        if !is_complete && !given.is_empty() {
+            schema.references = client.referenced_texts(Some(subject), given.clone()).await?;
+            is_complete = schema.validated().is_ok();
+        }
+        let mut imports: Vec<Import> = if is_complete { Vec::new() } else { references_of(&mut reader, &own)? };
+        imports.retain(|one| !is_given(&one.name));
+        let tops = imports.iter().map(|one| (0, Rc::clone(&one.schema))).collect();
+        let mut graph = Graph::new(&mut [reader], tops, &search.project, Subject::parse(subject).context().clone())?;
+        let place_of =
+            |one: &Import| graph.units.iter().position(|unit| unit.schema.own.identity() == one.schema.identity());
+        let local: Vec<_> = imports.iter().filter_map(|one| Some((one.name.clone(), place_of(one)?))).collect();
+        let known = if local.is_empty() { None } else { registered::latest(client, subject).await? };
+        for (name, place) in &local {
+            // An import stays in the subject from which the latest version takes it.
+            let before = known.iter().flat_map(|latest| &latest.references).find(|one| one.name == name.as_str());
+            let before =
+                before.map(|one| Reference::from(one.clone()).target(Subject::parse(subject).context()).to_string());
+            graph.use_as_import(*place, name, before);
+        }
+        graph.refuse_shared_subjects();
+        let local_texts = graph.texts_behind(&local);
+        let is_new = |name: &str| schema.references.iter().all(|one| one.name != name);
+        let local_texts: Vec<_> = local_texts.into_iter().filter(|one| is_new(&one.name)).collect();
+        schema.references.extend(local_texts);
+        let options = PushOptions { parallel: 8, allows_older: true, note };
+        let imports = Push { client, graph, versions: RefCell::default(), options };
+        Ok(Self { subject: subject.to_owned(), schema, given, local, imports })
+    }
+
+    /// Returns the schema with the texts of all its references.
+    pub async fn linked(&self) -> Result<LinkedSchema, Failure> {
+        let mut schema = self.schema.clone();
+        if schema.references.is_empty() {
+            schema.references = self.imports.client.referenced_texts(Some(&self.subject), self.given.clone()).await?;
+        }
+        Ok(schema)
+    }
+
+    /// Returns `None` while the registry lacks an import.
+    fn body(&self) -> Option<Value> {
+        let (versions, mut references) = (self.imports.versions.borrow(), self.given.clone());
+        for (name, place) in &self.local {
+            let target = self.imports.graph.subject_of(name, *place);
+            references.push(reference(&self.subject, name, target, *versions.get(target)?));
+        }
+        Some(self.schema.own.request(&references))
+    }
+
+    /// Returns the body of a request that only reads, or `None` if the registry lacks an import. Avro needs none, since a schema
+    /// equals the one that has its imports inside.
+    pub async fn body_for_reading(&mut self) -> Result<Option<Value>, Failure> {
+        if !self.local.is_empty() && self.schema.own.schema_type == SchemaType::Avro {
+            return Ok(self.schema.parsed().ok().map(|whole| json!({"schema": whole.formatted("resolved")})));
+        }
+        self.imports.plan().await?;
+        Ok(self.body().filter(|_| self.schema.own.fault.is_none()))
+    }
+
+    /// Returns the registry's answer about the version that has this schema.
+    pub async fn look_up(mut self, normalize: bool) -> Result<Value, Failure> {
+        self.check_converted()?;
+        let Some(body) = self.body_for_reading().await? else {
+            self.schema.parsed()?;
+            return Err(Exit::NotFound.because(format!("a file that {} uses is not registered", self.schema.own.label)));
+        };
+        let call = calls::look_up(&self.subject, body).flag("normalize", normalize);
+        Ok(self
+            .imports
+            .client
+            .call(call.read_as::<RegisterSchemaResponse<'_>>().whole())
+            .await
+            .map_err(cause_first)?
+            .json)
+    }
+
+    /// Registers the imports that are missing and then the schema, and returns the registry's answer.
+    pub async fn register(mut self, normalize: bool) -> Result<Value, Failure> {
+        self.check_converted()?;
+        let (client, note) = (self.imports.client, self.imports.options.note);
+        let mut plan = self.imports.plan().await?;
+        if plan.iter().any(Step::is_change) || plan.iter().any(|step| step.action == Action::Refused) {
+            self.check_before_imports(&plan).await?;
+            let written = self.imports.write(&mut plan).await;
+            plan.iter().filter_map(Step::written).for_each(|line| note(&line));
+            written?;
+        }
+        let body = self.body().ok_or("an import is not found after its registration")?;
+        let call = calls::register(&self.subject, body).flag("normalize", normalize);
+        Ok(client.call(call.whole()).await.map_err(cause_first)?.json)
+    }
+
+    fn check_converted(&self) -> Result<(), Failure> {
+        self.schema.own.fault.as_ref().map_or(Ok(()), |why| Err(self.schema.invalid(why)))
+    }
+
+    /// Keeps imports from being registered for a schema that is then refused.
+    async fn check_before_imports(&self, plan: &[Step]) -> Result<(), Failure> {
+        let style = Style::Plain;
+        let mut lines: Vec<_> =
+            plan.iter().filter(|step| step.action == Action::Refused).flat_map(|step| step.planned(style)).collect();
+        if lines.is_empty() {
+            self.schema.validated().map_err(|why| self.schema.invalid(&why))?;
+            let Push { client, options, .. } = &self.imports;
+            let check = SubjectCheck { client, subject: &self.subject, level: None, policy: None, note: options.note };
+            let report = check.judge(&self.schema, None).await?;
+            if report.findings.is_empty() {
+                return Ok(());
+            }
+            lines = report.lines(style);
+        }
+        for line in &lines {
+            (self.imports.options.note)(line);
+        }
+        Err(Exit::Finding.because("nothing is written"))
+    }
+}

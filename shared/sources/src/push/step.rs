@@ -1,0 +1,104 @@
+//! One line of the plan of a push.
+
+use crate::review::{Finding, SchemaReport, Style};
+use registrar_text::printable_line;
+use serde::Serialize;
+
+/// What a push does with a schema.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Action {
+    /// It becomes the first version of its subject.
+    Create,
+    /// It becomes a further version.
+    Update,
+    /// It is the latest version.
+    Unchanged,
+    /// It is a version before the latest.
+    Older,
+    /// It cannot be registered.
+    Refused,
+}
+
+/// A schema under one subject.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Step {
+    #[serde(skip)]
+    pub(super) unit: usize,
+    pub(super) subject: String,
+    pub(super) file: String,
+    /// What happens to it.
+    pub action: Action,
+    /// The level that the subject gets.
+    pub(super) level: Option<&'static str>,
+    /// The latest version before the push.
+    pub(super) latest: Option<u32>,
+    pub(super) version: Option<u32>,
+    pub(super) id: Option<u32>,
+    #[serde(rename = "written")]
+    pub(super) is_written: bool,
+    #[serde(rename = "levelWritten")]
+    pub(super) is_level_written: bool,
+    findings: Vec<Finding>,
+}
+
+impl Step {
+    pub(super) fn new(unit: usize, subject: &str, file: &str) -> Self {
+        Self {
+            unit,
+            subject: subject.to_owned(),
+            file: file.to_owned(),
+            action: Action::Create,
+            level: None,
+            latest: None,
+            version: None,
+            id: None,
+            is_written: false,
+            is_level_written: false,
+            findings: Vec::new(),
+        }
+    }
+
+    /// Refuses the step if the report has findings.
+    pub(super) fn refuse(&mut self, report: SchemaReport) {
+        if !report.findings.is_empty() {
+            (self.action, self.findings) = (Action::Refused, report.findings);
+        }
+    }
+
+    /// Returns whether it writes a version or a level.
+    pub fn is_change(&self) -> bool {
+        self.action != Action::Refused
+            && (matches!(self.action, Action::Create | Action::Update) || self.level.is_some())
+    }
+
+    /// Returns its lines in the plan, which are none if nothing is to be done or said.
+    pub fn planned(&self, style: Style) -> Vec<String> {
+        let Self { subject, file, .. } = self;
+        let (version, latest) = (self.version.unwrap_or_default(), self.latest.unwrap_or_default());
+        let what = match self.action {
+            Action::Create => Some(format!("create from {file}")),
+            Action::Update => Some(format!("update from {file}")),
+            Action::Unchanged => None,
+            Action::Older => Some(format!("{file} equals version {version}, but the latest stays {latest}")),
+            Action::Refused => Some(format!("refused: {file}")),
+        };
+        let level = self.level.filter(|_| self.is_change()).map(|level| format!("set the level {level}"));
+        // GitHub would obey the name of a subject that starts with `::`.
+        let start = if style == Style::Github { "subject " } else { "" };
+        let heads =
+            level.into_iter().chain(what).map(|line| printable_line(&format!("{start}{subject}: {line}")).into_owned());
+        heads.chain(self.findings.iter().flat_map(|finding| finding.lines(file, style))).collect()
+    }
+
+    /// Returns a line about what was written.
+    pub fn written(&self) -> Option<String> {
+        let numbers = self.version.zip(self.id).map(|(version, id)| format!("version {version}, id {id}"));
+        let version = self.is_written.then(|| numbers.unwrap_or_else(|| "a version".to_owned()));
+        let level = self.level.filter(|_| self.is_level_written).map(|level| format!("level {level}"));
+        let parts: Vec<_> = level.into_iter().chain(version).collect();
+        (!parts.is_empty())
+            .then(|| printable_line(&format!("wrote {}: {}", self.subject, parts.join(", "))).into_owned())
+    }
+}

@@ -1,0 +1,110 @@
+//! Schemas from a registry, with their references.
+
+use crate::text::{LinkedSchema, SchemaText};
+use registrar_api::{Schema, SchemaString};
+use registrar_client::calls::{self, Setting};
+use registrar_client::{Call, Exit, Failure, RegistryClient, Transport, Whole};
+use registrar_model::{SchemaType, Subject, VersionState};
+use serde_json::Value;
+use std::rc::Rc;
+
+/// How many of the earlier versions a command needs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Depth {
+    /// The newest one that is not disabled.
+    Latest,
+    /// All that are not deleted.
+    Live,
+    /// Also the soft-deleted ones.
+    WithDeleted,
+}
+
+/// Reads one schema, which messages name by `label`.
+pub async fn fetch(
+    client: &RegistryClient,
+    call: Call<SchemaString<'static>>,
+    label: String,
+) -> Result<LinkedSchema, Failure> {
+    linked(client, client.schema(call).await?.typed, label).await
+}
+
+async fn linked(client: &RegistryClient, found: SchemaString<'_>, label: String) -> Result<LinkedSchema, Failure> {
+    let own = Rc::new(text_of(&found, label)?);
+    Ok(LinkedSchema { own, references: client.referenced_texts(found.subject.as_deref(), found.references).await? })
+}
+
+pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaText, Failure> {
+    let name = &found.schema_type;
+    let schema_type = SchemaType::parse(name).ok_or_else(|| format!("{label} has the unknown type {name:?}"))?;
+    Ok(SchemaText::new(label, schema_type, found.schema.to_string()))
+}
+
+/// Returns versions of a subject, the oldest first. A subject that does not exist has none.
+pub async fn versions(client: &RegistryClient, subject: &str, depth: Depth) -> Result<Vec<LinkedSchema>, Failure> {
+    let mut numbers = match client.list(calls::versions(subject).with("deleted", depth == Depth::WithDeleted)).await {
+        Err(failure) if failure.exit == Exit::NotFound => return Ok(Vec::new()),
+        listed => listed?,
+    };
+    numbers.sort_unstable();
+    let mut found = Vec::new();
+    for number in numbers.iter().rev() {
+        // The list has said which versions count. A disabled one is read only with this parameter.
+        let Whole { typed: version, json } =
+            client.schema(calls::version(subject, number).flag("deleted", true).read_as()).await?;
+        if depth == Depth::Latest && json["state"] == VersionState::Disabled.name() {
+            continue;
+        }
+        found.push(linked(client, version, format!("subject:{subject}@{number}")).await?);
+        if depth == Depth::Latest {
+            break;
+        }
+    }
+    found.reverse();
+    Ok(found)
+}
+
+fn unless_missing<T>(answer: Result<T, Failure>) -> Result<Option<T>, Failure> {
+    match answer {
+        Err(failure) if failure.exit == Exit::NotFound => Ok(None),
+        answer => answer.map(Some).map_err(cause_first),
+    }
+}
+
+/// Makes a call that names a version of `subject`. A registry also looks in other contexts, and such a version does not count.
+pub(crate) async fn find(
+    client: &RegistryClient,
+    subject: &str,
+    call: Call<Schema<'static>>,
+) -> Result<Option<Schema<'static>>, Failure> {
+    let found = unless_missing(client.call(call.whole()).await)?;
+    let is_here =
+        |named: &str| !named.starts_with(":.") || Subject::parse(named).context() == Subject::parse(subject).context();
+    Ok(found.filter(|found| found.json["subject"].as_str().is_none_or(is_here)).map(|found| found.typed))
+}
+
+pub(crate) async fn latest(client: &RegistryClient, subject: &str) -> Result<Option<Schema<'static>>, Failure> {
+    find(client, subject, calls::version(subject, "latest")).await
+}
+
+/// Returns the configuration that holds for a subject.
+pub(crate) async fn config(client: &RegistryClient, subject: &str) -> Result<Value, Failure> {
+    match unless_missing(client.call(calls::setting(Setting::Config, subject).flag("defaultToGlobal", true)).await)? {
+        Some(config) => Ok(config),
+        None => client.call(calls::setting(Setting::Config, "")).await,
+    }
+}
+
+/// Rewrites a refusal, which has the whole schema in front of its cause or behind it.
+pub(crate) fn cause_first(Failure { exit, message }: Failure) -> Failure {
+    let invalid = message.split_once("Invalid schema ").and_then(|(status, rest)| {
+        let (_, details) = rest.rsplit_once(" with refs ")?.1.split_once(", details: ")?;
+        Some(format!("{details} ({status}the schema is invalid)"))
+    });
+    let incompatible = || {
+        let (head, details) = message.split_once(", details: ")?;
+        let end = ["{oldSchemaVersion:", "{oldSchema:"].iter().filter_map(|start| details.find(start)).min();
+        let causes = details[..end.unwrap_or(details.len())].trim_matches(['[', ']', ',', ' ']);
+        Some(format!("{causes} ({head})"))
+    };
+    Failure { exit, message: invalid.or_else(incompatible).unwrap_or(message) }
+}

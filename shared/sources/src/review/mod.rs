@@ -1,0 +1,14 @@
+//! What `check`, `lint` and `push` share: earlier versions, verdicts, and findings with their places.
+
+mod history;
+mod locate;
+mod pairing;
+mod report;
+mod subject;
+mod verdict;
+
+pub use history::{Comparison, History};
+pub use report::{Finding, Place, SchemaReport, Style, UpgradeOrder};
+pub use subject::SubjectCheck;
+pub(crate) use subject::level_in;
+pub use verdict::CheckRules;

@@ -1,0 +1,127 @@
+//! Which schema of an earlier set is an earlier version of which new one, also after a file has moved.
+
+use crate::input::json;
+use crate::search::{Entry, Key, SchemaSet};
+use registrar_formats::json_text::Value;
+use registrar_model::SchemaType;
+use std::collections::{BTreeMap, BTreeSet};
+
+type Marks = BTreeSet<String>;
+
+/// The keys of the earlier schemas, by the key of the new one.
+pub(super) type Pairs<'a> = BTreeMap<&'a Key, Vec<&'a Key>>;
+
+/// Pairs by configured subject, by path, by the names of types, and with `guesses` by similar fields.
+pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, guesses: bool) -> Pairs<'a> {
+    let mut pairs = Pairs::new();
+    for (key, entry) in new.asked() {
+        let shares = |other: &Entry| other.subjects.iter().any(|subject| entry.subjects.contains(subject));
+        let mut found: Vec<_> = old.entries.iter().filter(|(_, other)| shares(other)).map(|(key, _)| key).collect();
+        let here = old.entries.get_key_value(key).filter(|(_, other)| !has_traded_places(entry, other, new, old));
+        found.extend(here.map(|(key, _)| key).filter(|key| !found.contains(key)));
+        if !found.is_empty() {
+            pairs.insert(key, found);
+        }
+    }
+    by_marks(&mut pairs, new, old, names, |shared, _| shared > 0);
+    if guesses {
+        by_marks(&mut pairs, new, old, features, |shared, all| shared > 0 && 2 * shared >= all);
+        add_merged(&mut pairs, new, old);
+    }
+    pairs
+}
+
+/// The subject of an Avro file is its name, so a name that lives on in another file counts more than the path.
+fn has_traded_places(entry: &Entry, before: &Entry, new: &SchemaSet, old: &SchemaSet) -> bool {
+    let (name, old_name) = (entry.schema.own.links.defined.first(), before.schema.own.links.defined.first());
+    let has = |set: &SchemaSet, name| set.entries.values().any(|one| one.schema.own.links.defined.first() == name);
+    entry.schema.own.schema_type == SchemaType::Avro
+        && entry.version.is_none()
+        && name.is_some()
+        && old_name.is_some()
+        && name != old_name
+        && (has(old, name) || has(new, old_name))
+}
+
+fn unpaired<'a>(pairs: &Pairs<'a>, old: &'a SchemaSet) -> Vec<(&'a Key, &'a Entry)> {
+    let taken: BTreeSet<_> = pairs.values().flatten().collect();
+    old.entries.iter().filter(|(key, _)| !taken.contains(key)).collect()
+}
+
+/// Pairs what is left, the most similar first. `is_enough` takes the counts of the shared marks and of all.
+fn by_marks<'a>(
+    pairs: &mut Pairs<'a>,
+    new: &'a SchemaSet,
+    old: &'a SchemaSet,
+    marks: fn(&Entry) -> Marks,
+    is_enough: fn(usize, usize) -> bool,
+) {
+    let olds: Vec<_> = unpaired(pairs, old).into_iter().map(|(key, entry)| (key, entry, marks(entry))).collect();
+    let mut candidates = Vec::new();
+    for (key, entry) in new.asked().filter(|(key, _)| !olds.is_empty() && !pairs.contains_key(key)) {
+        let own = marks(entry);
+        for (old_key, before, theirs) in &olds {
+            let (shared, all) = (own.intersection(theirs).count(), own.union(theirs).count());
+            // A file that is still there is no earlier version of a further one in the folder of its subject.
+            let is_kept = before.version.is_some() && new.entries.contains_key(*old_key);
+            if entry.schema.own.schema_type == before.schema.own.schema_type && !is_kept && is_enough(shared, all) {
+                candidates.push((std::cmp::Reverse(shared), all, key, *old_key));
+            }
+        }
+    }
+    candidates.sort();
+    let mut taken = BTreeSet::new();
+    for (_, _, key, old_key) in candidates {
+        if !pairs.contains_key(key) && taken.insert(old_key) {
+            pairs.insert(key, vec![old_key]);
+        }
+    }
+}
+
+/// Follows a Protobuf file whose types have gone into a file that has an earlier version of its own.
+fn add_merged<'a>(pairs: &mut Pairs<'a>, new: &'a SchemaSet, old: &'a SchemaSet) {
+    let is_protobuf = |entry: &Entry| entry.schema.own.schema_type == SchemaType::Protobuf && entry.version.is_none();
+    let left: Vec<_> = unpaired(pairs, old).into_iter().filter(|(_, entry)| is_protobuf(entry)).collect();
+    let wanted = new.asked().filter(|(_, entry)| !left.is_empty() && is_protobuf(entry));
+    let homes: Vec<_> = wanted.map(|(key, entry)| (key, names(entry))).collect();
+    for (old_key, before) in left {
+        let theirs = names(before);
+        let shared = homes.iter().map(|(key, own)| (own.intersection(&theirs).count(), *key));
+        if let Some((_, key)) = shared.max().filter(|(count, _)| *count > 0) {
+            pairs.entry(key).or_default().push(old_key);
+        }
+    }
+}
+
+/// Returns the full names of the messages and enums, the name of the record with its aliases, or the `$id`.
+fn names(entry: &Entry) -> Marks {
+    let own = &entry.schema.own;
+    let mut marks: Marks = own.links.defined.first().cloned().into_iter().collect();
+    if own.schema_type != SchemaType::Json
+        && let Ok(outline) = entry.schema.outline()
+    {
+        let package = outline.namespace.unwrap_or_default();
+        for head in outline.types.into_iter().skip(1).map(|one| one.head) {
+            if own.schema_type == SchemaType::Protobuf && head.kind != "extend" {
+                marks.insert(format!("{package}.{}", head.name));
+            } else if own.links.defined.first() == Some(&head.name) {
+                marks.extend(head.aliases);
+            }
+        }
+    }
+    marks
+}
+
+/// Returns what is left to know a schema by that has no names, or new ones.
+fn features(entry: &Entry) -> Marks {
+    let own = &entry.schema.own;
+    let Ok(json) = json::read(&own.text) else { return Marks::new() };
+    let root = json.root();
+    let keys =
+        ["properties", "definitions", "$defs"].into_iter().filter_map(|key| root.get(key)).flat_map(Value::members);
+    let fields = root.get("fields").into_iter().flat_map(Value::items).filter_map(|field| field.get("name")?.as_str());
+    let title = root.get("title").or(root.get("name")).and_then(Value::as_str).and_then(|name| name.rsplit('.').next());
+    let file = own.path().file_stem().and_then(|stem| stem.to_str()).filter(|_| own.member.is_none());
+    let marks = keys.map(|(key, _)| key).chain(fields).map(|name| format!("field {name}"));
+    marks.chain(title.map(|name| format!("title {name}"))).chain(file.map(|name| format!("file {name}"))).collect()
+}

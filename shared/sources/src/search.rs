@@ -1,0 +1,358 @@
+//! The schemas at a path, on the disk or in a git revision.
+
+use crate::git::Repository;
+use crate::imports::{Reader, Schemas};
+use crate::input::{self, EXTENSIONS, MAX_FILE_BYTES, Reason, Syntax};
+use crate::layout::{Layout, MANIFEST, Version, number_of};
+use crate::project::{Names, Project};
+use crate::subjects::record_of;
+use crate::text::{LinkedSchema, SchemaText, SourceFile};
+use crate::tree::{self, Content, FileTree, real_path, unreadable, with_slashes};
+use registrar_client::{Exit, Failure};
+use registrar_model::{Level, SchemaType};
+use registrar_text::Comments;
+use std::collections::BTreeMap;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+/// How files are found and read.
+#[derive(Default)]
+pub struct Search {
+    /// The language of a file; in a folder, the only one to read.
+    pub language: Option<SchemaType>,
+    /// Further folders with imports.
+    pub include: Vec<PathBuf>,
+    /// The configuration.
+    pub project: Project,
+}
+
+/// The path of a file in its folder, which is empty for a single file, and the type in a file that has several.
+pub type Key = (PathBuf, Option<String>);
+
+/// What a file or folder has.
+#[derive(Default)]
+pub struct SchemaSet {
+    pub(crate) is_folder: bool,
+    pub(crate) entries: BTreeMap<Key, Entry>,
+    /// The files that look like schemas and were not read.
+    pub(crate) unread: BTreeMap<PathBuf, Unread>,
+    /// The labels of the files that were read and are no schemas.
+    pub(crate) others: BTreeMap<PathBuf, String>,
+}
+
+#[derive(Clone)]
+pub(crate) struct Entry {
+    pub(crate) schema: LinkedSchema,
+    /// The subjects that `registrar.toml` gives it.
+    pub(crate) subjects: Vec<String>,
+    pub(crate) level: Option<Level>,
+    pub(crate) version: Option<Version>,
+    /// It is not asked for, and serves only as an earlier version of what is.
+    pub(crate) is_beside: bool,
+}
+
+pub(crate) struct Unread {
+    pub(crate) label: String,
+    pub(crate) why: String,
+    pub(crate) digest: Option<String>,
+}
+
+/// The schemas of a path before they are linked.
+pub(crate) struct Listing<'a> {
+    pub(crate) reader: Reader<'a>,
+    pub(crate) layout: Layout,
+    pub(crate) schemas: Schemas,
+    /// The set without its entries.
+    pub(crate) rest: SchemaSet,
+}
+
+impl SchemaSet {
+    /// Returns a set of one schema.
+    pub fn of(schema: LinkedSchema) -> Self {
+        let entry = Entry { schema, subjects: Vec::new(), level: None, version: None, is_beside: false };
+        Self { entries: [(Key::default(), entry)].into(), ..Self::default() }
+    }
+
+    /// Returns the schemas by their keys.
+    pub fn schemas(&self) -> BTreeMap<&Key, &LinkedSchema> {
+        self.asked().map(|(key, entry)| (key, &entry.schema)).collect()
+    }
+
+    pub(crate) fn asked(&self) -> impl Iterator<Item = (&Key, &Entry)> {
+        self.entries.iter().filter(|(_, entry)| !entry.is_beside)
+    }
+
+    /// Returns the schema of a file, or the one type of it that no other contains.
+    pub fn into_one(self) -> Result<LinkedSchema, Failure> {
+        if self.is_folder {
+            return Err(Exit::Usage.because("give one schema, not a folder"));
+        }
+        let all: Vec<_> = self.asked().map(|(_, entry)| &entry.schema).collect();
+        Ok(all[outermost(&all.iter().map(|one| Rc::clone(&one.own)).collect())?].clone())
+    }
+
+    /// Refuses to compare a folder with one schema, since no path of one would match the other.
+    pub fn check_comparable(&self, other: &Self) -> Result<(), Failure> {
+        if self.is_folder == other.is_folder {
+            return Ok(());
+        }
+        Err(Exit::Usage.because("a folder can only be compared with a folder"))
+    }
+
+    /// Refuses a set without schemas, so that a mistyped path does not pass a check.
+    pub fn filled(self, path: &Path) -> Result<Self, Failure> {
+        match self.unread.values().next() {
+            _ if self.asked().next().is_some() => Ok(self),
+            Some(unread) => Err(unread.sentence().into()),
+            None => Err(format!("there is no schema in a {EXTENSIONS} file at {}", path.display()).into()),
+        }
+    }
+
+    /// Adds the set of `path`, with absolute paths as keys, so that several paths can be compared as one.
+    pub fn absorb(&mut self, path: &Path, other: Self) -> Result<(), Failure> {
+        let root = real_path(path)?;
+        for ((_, member), entry) in other.entries {
+            let key = (entry.schema.own.path().to_owned(), member);
+            if !entry.is_beside || !self.entries.contains_key(&key) {
+                self.entries.insert(key, entry);
+            }
+        }
+        self.unread.extend(other.unread.into_iter().map(|(file, one)| (root.join(file), one)));
+        self.others.extend(other.others.into_iter().map(|(file, one)| (root.join(file), one)));
+        Ok(())
+    }
+
+    /// Returns a line for each file that was not read, and one for those that are no schemas.
+    pub fn omissions(&self) -> Vec<String> {
+        const NAMED: usize = 5;
+        let mut lines: Vec<_> = self.unread.values().map(|one| format!("warning: {}", one.sentence())).collect();
+        if !self.others.is_empty() {
+            let named: Vec<_> = self.others.values().take(NAMED).map(String::as_str).collect();
+            let more = self.others.len() - named.len();
+            let more = if more == 0 { String::new() } else { format!(" and {more} more") };
+            lines.push(format!("skipped, since they hold no schema: {}{more}", named.join(", ")));
+        }
+        lines
+    }
+}
+
+impl Unread {
+    fn sentence(&self) -> String {
+        format!("{} is not read: {}", self.label, self.why)
+    }
+}
+
+/// Returns the place of the only schema that no other one contains.
+pub(crate) fn outermost(all: &Schemas) -> Result<usize, Failure> {
+    let is_inner = |one: &SchemaText| {
+        all.iter().any(|other| {
+            one.member.as_ref().is_some_and(|name| other.links.defined.iter().skip(1).any(|inner| inner == name))
+        })
+    };
+    match (0..all.len()).filter(|&place| !is_inner(&all[place])).collect::<Vec<_>>()[..] {
+        [only] => Ok(only),
+        _ if all.is_empty() => Err("the file defines no type".into()),
+        _ => {
+            let labels: Vec<_> = all.iter().map(|one| one.label.as_str()).collect();
+            Err(Exit::Usage.because(format!("the file has several types; name one of {}", labels.join(", "))))
+        }
+    }
+}
+
+/// Returns the name of the language and the text of the one schema in a file, without looking for its references.
+pub fn read_alone(file: &Path) -> Result<(&'static str, String), String> {
+    let at = |why: &dyn std::fmt::Display| format!("{}: {why}", file.display());
+    Syntax::of(file).ok_or_else(|| at(&format!("a version ends in {EXTENSIONS}")))?;
+    let project = Project::default();
+    let mut reader = Reader::new(&FileTree::Disk, &project, "", Path::new(""), Vec::new());
+    let schemas = reader.read(file, Reason::Named(None)).map_err(|error| at(&error))?;
+    let own = &schemas[outermost(&schemas).map_err(|failure| at(&failure))?];
+    own.fault.as_ref().map_or_else(|| Ok((own.schema_type.name(), own.text.clone())), |why| Err(at(why)))
+}
+
+/// Splits `FILE#TYPE`, unless a file has that whole name.
+fn split_member(path: &Path) -> (&Path, Option<&str>) {
+    let parts = path.to_str().and_then(|text| text.rsplit_once('#'));
+    let parts = parts.filter(|(file, _)| Syntax::of(Path::new(file)).is_some() && !path.exists());
+    parts.map_or((path, None), |(file, member)| (Path::new(file), Some(member)))
+}
+
+impl Search {
+    /// Returns the schemas of a file, of a folder, or of stdin for `-`.
+    pub fn on_disk(&self, path: &Path) -> Result<SchemaSet, Failure> {
+        self.linked(self.list(&FileTree::Disk, "", path)?)
+    }
+
+    /// Returns no schemas if the revision lacks the path.
+    pub fn at_revision(&self, revision: &str, path: &Path) -> Result<SchemaSet, Failure> {
+        let repository = Repository::around(&real_path(path)?)?;
+        let tree = FileTree::Git { repository: &repository, blobs: repository.files(revision)? };
+        self.linked(self.list(&tree, &format!("git:{revision}:"), path)?)
+    }
+
+    /// Returns the schemas of several paths in a revision, as [`SchemaSet::absorb`] joins them.
+    pub(crate) fn all_at(
+        &self,
+        repository: &Repository,
+        revision: &str,
+        paths: &[PathBuf],
+    ) -> Result<SchemaSet, Failure> {
+        let (tree, mut all) = (FileTree::Git { repository, blobs: repository.files(revision)? }, SchemaSet::default());
+        for path in paths {
+            all.absorb(path, self.linked(self.list(&tree, &format!("git:{revision}:"), path)?)?)?;
+        }
+        Ok(all)
+    }
+
+    /// Adds the schemas of a revision whose files the work tree lacks, wherever they were, since they may have moved.
+    pub(crate) fn add_vanished(
+        &self,
+        repository: &Repository,
+        revision: &str,
+        set: &mut SchemaSet,
+    ) -> Result<(), Failure> {
+        let (tree, top) = (FileTree::Git { repository, blobs: repository.files(revision)? }, &repository.top);
+        let mut reader = self.reader(&tree, &format!("git:{revision}:"), Path::new(""), top)?;
+        let has_vanished =
+            |file: &PathBuf| Syntax::of(file).is_some() && !file.exists() && !self.project.excludes(file, top);
+        for file in tree.files_below(top)?.into_iter().filter(has_vanished) {
+            // These files are not asked for, so one that cannot be read or linked must not fail the command by itself.
+            for own in reader.read(&file, Reason::Found).unwrap_or_default() {
+                let schema = reader.link(Rc::clone(&own)).unwrap_or(LinkedSchema { own, references: Vec::new() });
+                let entry = Entry { schema, subjects: Vec::new(), level: None, version: None, is_beside: true };
+                set.entries.entry(entry.schema.own.identity()).or_insert(entry);
+            }
+        }
+        Ok(())
+    }
+
+    fn reader<'a>(
+        &'a self,
+        tree: &'a FileTree<'a>,
+        origin: &str,
+        shown: &Path,
+        root: &Path,
+    ) -> Result<Reader<'a>, Failure> {
+        let mut roots = vec![root.to_owned()];
+        for folder in self.include.iter().chain(self.project.roots()).chain(self.project.include()) {
+            roots.push(real_path(folder)?);
+        }
+        Ok(Reader::new(tree, &self.project, origin, shown, roots))
+    }
+
+    pub(crate) fn list<'a>(
+        &'a self,
+        tree: &'a FileTree<'a>,
+        origin: &str,
+        path: &Path,
+    ) -> Result<Listing<'a>, Failure> {
+        let (path, member) = split_member(path);
+        let real = real_path(path)?;
+        let is_folder = if matches!(tree, FileTree::Disk) { path.is_dir() } else { !tree.has(&real) };
+        if is_folder {
+            return self.list_folder(self.reader(tree, origin, path, &real)?, &real);
+        }
+        let folder = real.parent().unwrap_or(&real);
+        let reader = self.reader(tree, origin, path.parent().unwrap_or(path), folder)?;
+        let label = format!("{origin}{}", path.display());
+        let text = Self::text_of(tree, path, &real).map_err(|error| format!("cannot read {label}: {error}"))?;
+        // A link may lead to a file of another name, and the name that the user gave decides the syntax.
+        let file = if Syntax::of(&real) == Syntax::of(path) {
+            real.clone()
+        } else {
+            folder.join(path.file_name().unwrap_or_default())
+        };
+        let mut schemas =
+            reader.schemas_of(SourceFile { path: file, label: label.clone(), text }, Reason::Named(self.language))?;
+        if let Some(name) = member {
+            let is_named = |full: &String| full == name || full.ends_with(&format!(".{name}"));
+            schemas.retain(|one| one.fault.is_some() || one.links.defined.first().is_some_and(is_named));
+            if schemas.is_empty() && origin.is_empty() {
+                return Err(format!("{label} has no type {name}").into());
+            }
+        }
+        let mut layout = Layout::default();
+        if number_of(&real).is_some() {
+            // Only a manifest can name the folders beside this one.
+            let around = folder.parent().filter(|_| tree.has(&folder.join(MANIFEST))).unwrap_or(folder);
+            layout = Layout::find(&reader, &tree.files_below(around)?, self.project.exists())?;
+        }
+        Ok(Listing { reader, layout, schemas, rest: SchemaSet::default() })
+    }
+
+    fn text_of(tree: &FileTree<'_>, path: &Path, real: &Path) -> io::Result<String> {
+        match tree {
+            FileTree::Disk if path.as_os_str() == "-" => {
+                registrar_text::read_from(io::stdin(), Comments::Slashes, MAX_FILE_BYTES)
+            }
+            FileTree::Disk if Syntax::of(path).is_none() => tree::read_any(path).map(Content::into_text),
+            _ => tree.read(real).map(Content::into_text),
+        }
+    }
+
+    fn list_folder<'a>(&self, mut reader: Reader<'a>, root: &Path) -> Result<Listing<'a>, Failure> {
+        let tree = reader.tree;
+        let mut files = tree.files_below(root)?;
+        let around = root.parent().filter(|_| tree.has(&root.join(MANIFEST))).map(|above| tree.files_below(above));
+        let layout = Layout::find(&reader, around.transpose()?.as_ref().unwrap_or(&files), self.project.exists())?;
+        files.retain(|file| !self.project.excludes(file, root) && !layout.passes_over(file));
+        let (mut schemas, mut rest) = (Vec::new(), SchemaSet { is_folder: true, ..SchemaSet::default() });
+        for file in files {
+            let (key, label) = (file.strip_prefix(root).unwrap_or(&file).to_owned(), reader.label(&file));
+            let reason = if layout.version(&file).is_some() { Reason::Named(None) } else { Reason::Found };
+            let why = match Syntax::of(&file).map(|_| reader.read(&file, reason)) {
+                Some(Ok(found)) if found.is_empty() => {
+                    rest.others.insert(key, label);
+                    continue;
+                }
+                Some(Ok(found)) => {
+                    schemas.extend(
+                        found.into_iter().filter(|one| self.language.is_none_or(|only| only == one.schema_type)),
+                    );
+                    continue;
+                }
+                Some(Err(error))
+                    if [ErrorKind::FileTooLarge, ErrorKind::InvalidData, ErrorKind::NotFound]
+                        .contains(&error.kind()) =>
+                {
+                    error.to_string()
+                }
+                Some(Err(error)) => return Err(unreadable(&file, &error)),
+                None if input::is_named_like_a_schema(&file) => format!("it is no {EXTENSIONS} file"),
+                None if file.is_symlink() && file.is_dir() => {
+                    "it is a link to a folder; give that folder as a path".to_owned()
+                }
+                None => continue,
+            };
+            rest.unread.insert(key, Unread { label, why, digest: tree.digest(&file) });
+        }
+        Ok(Listing { reader, layout, schemas, rest })
+    }
+
+    fn linked(&self, listing: Listing<'_>) -> Result<SchemaSet, Failure> {
+        let Listing { mut reader, layout, schemas, rest: mut set } = listing;
+        let root = reader.roots[0].clone();
+        let asked = schemas.first().filter(|_| !set.is_folder).map(|one| one.path().to_owned());
+        let mut beside = Vec::new();
+        for file in asked.iter().flat_map(|file| layout.versions_before(file)) {
+            beside.extend(reader.read(file, Reason::Named(None)).map_err(|error| unreadable(file, &error))?);
+        }
+        let is_single = !set.is_folder && schemas.len() == 1;
+        for own in schemas.into_iter().chain(beside) {
+            let (file, member) = own.identity();
+            let is_beside = asked.as_ref().is_some_and(|asked| *asked != file);
+            let below = file.strip_prefix(&root).unwrap_or(&file);
+            let key = if set.is_folder || is_beside { below.to_owned() } else { PathBuf::new() };
+            let (schema, version) = (layout.link(&mut reader, own)?, layout.version(&file));
+            let start = self.project.roots().iter().find_map(|start| file.strip_prefix(start).ok()).unwrap_or(below);
+            let names = Names { path: &with_slashes(start), record: &|| record_of(&schema) };
+            // A file without a name that its template needs is reported by `push`, and has no subject to be paired by.
+            let subjects = self.project.subjects(&file, &root, &names).unwrap_or_default();
+            let level = version.as_ref().and_then(|one| one.level).or(self.project.settings(&file, &root).level);
+            set.entries
+                .insert((key, member.filter(|_| !is_single)), Entry { schema, subjects, level, version, is_beside });
+        }
+        Ok(set)
+    }
+}

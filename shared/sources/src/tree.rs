@@ -1,0 +1,157 @@
+//! Files by absolute path, on the disk or in a git revision.
+
+use crate::git::{self, Blob, Repository};
+use crate::input::{EXTENSIONS, MAX_FILE_BYTES, Syntax, container};
+use registrar_client::Failure;
+use std::collections::{BTreeMap, HashSet};
+use std::fs::File;
+use std::io::{self, BufReader, Read};
+use std::path::{Component, Path, PathBuf};
+
+/// How many links in a row are followed in a revision.
+const MAX_LINKS: usize = 8;
+
+pub(crate) enum FileTree<'a> {
+    Disk,
+    /// Paths outside the repository are read from the disk.
+    Git {
+        repository: &'a Repository,
+        blobs: BTreeMap<PathBuf, Blob>,
+    },
+}
+
+pub(crate) enum Content {
+    Text(String),
+    /// The schema of an Avro container file, which holds data.
+    Header(String),
+}
+
+impl FileTree<'_> {
+    fn revision_of(&self, path: &Path) -> Option<(&Repository, &BTreeMap<PathBuf, Blob>)> {
+        match self {
+            Self::Git { repository, blobs } if path.starts_with(&repository.top) => Some((*repository, blobs)),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn has(&self, path: &Path) -> bool {
+        self.revision_of(path).map_or_else(|| path.is_file(), |(_, blobs)| blobs.contains_key(path))
+    }
+
+    /// Reads a file that a checkout names, maybe by a link or an import. It must be a schema file: the errors of a parser quote the
+    /// text, so a pull request could otherwise print a secret of the job that checks it.
+    pub(crate) fn read(&self, path: &Path) -> io::Result<Content> {
+        let Some((repository, blobs)) = self.revision_of(path) else {
+            let real = path.canonicalize()?;
+            Syntax::of(&real).ok_or_else(|| io::Error::other(format!("{} is no {EXTENSIONS} file", real.display())))?;
+            return read_any(&real);
+        };
+        let mut path = path.to_owned();
+        for _ in 0..MAX_LINKS {
+            let blob = blobs.get(&path).ok_or(io::ErrorKind::NotFound)?;
+            if blob.size > MAX_FILE_BYTES {
+                return Err(io::Error::new(
+                    io::ErrorKind::FileTooLarge,
+                    format!("it has more than {MAX_FILE_BYTES} bytes"),
+                ));
+            }
+            let bytes = repository.content(blob).map_err(|failure| io::Error::other(failure.message))?;
+            if !blob.is_link {
+                return match bytes.strip_prefix(container::MAGIC) {
+                    Some(header) => container::schema(header).map(Content::Header),
+                    None => registrar_text::decode(&bytes, Syntax::comments(Syntax::of(&path))).map(Content::Text),
+                };
+            }
+            path = without_dots(&path.with_file_name(&*String::from_utf8_lossy(&bytes)));
+        }
+        Err(io::ErrorKind::NotFound.into())
+    }
+
+    /// Returns a text that differs between two files if their contents do.
+    pub(crate) fn digest(&self, path: &Path) -> Option<String> {
+        match self.revision_of(path) {
+            Some((repository, blobs)) => match blobs.get(path)? {
+                link if link.is_link => Some(String::from_utf8_lossy(&repository.content(link).ok()?).into_owned()),
+                blob => Some(blob.id.clone()),
+            },
+            None => path.read_link().map(|to| to.display().to_string()).ok().or_else(|| git::object_id(path).ok()),
+        }
+    }
+
+    /// Returns the files below a folder, sorted. Hidden names, installed packages and what git ignores are left out.
+    pub(crate) fn files_below(&self, folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+        let Some((_, blobs)) = self.revision_of(folder) else {
+            return files_on_disk(folder).map_err(|error| unreadable(folder, &error));
+        };
+        let is_wanted = |file: &&PathBuf| file.strip_prefix(folder).is_ok_and(|rest| !rest.iter().any(is_skipped));
+        Ok(blobs.keys().filter(is_wanted).cloned().collect())
+    }
+}
+
+impl Content {
+    pub(crate) fn into_text(self) -> String {
+        let (Self::Text(text) | Self::Header(text)) = self;
+        text
+    }
+}
+
+/// Reads a file that the user names, whatever its extension is.
+pub(crate) fn read_any(path: &Path) -> io::Result<Content> {
+    if path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("avro")) {
+        let (mut file, mut magic) = (BufReader::new(File::open(path)?), Vec::new());
+        file.by_ref().take(container::MAGIC.len() as u64).read_to_end(&mut magic)?;
+        if magic == container::MAGIC {
+            return container::schema(file).map(Content::Header);
+        }
+    }
+    registrar_text::read(path, Syntax::comments(Syntax::of(path)), MAX_FILE_BYTES).map(Content::Text)
+}
+
+fn files_on_disk(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let ignored: HashSet<_> = git::ignored(folder).into_iter().collect();
+    let (mut folders, mut files) = (vec![folder.to_owned()], Vec::new());
+    while let Some(folder) = folders.pop() {
+        for entry in folder.read_dir()? {
+            let entry = entry?;
+            if !is_skipped(&entry.file_name()) && !ignored.contains(&entry.path()) {
+                if entry.file_type()?.is_dir() { &mut folders } else { &mut files }.push(entry.path());
+            }
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+fn is_skipped(name: &std::ffi::OsStr) -> bool {
+    name.as_encoded_bytes().starts_with(b".") || name == "node_modules"
+}
+
+pub(crate) fn unreadable(path: &Path, error: &io::Error) -> Failure {
+    format!("cannot read {}: {error}", path.display()).into()
+}
+
+/// Returns the absolute path without links, as git names it. Its end need not exist.
+pub(crate) fn real_path(path: &Path) -> Result<PathBuf, Failure> {
+    let absolute = std::path::absolute(path).map_err(|error| unreadable(path, &error))?;
+    let real = absolute
+        .ancestors()
+        .find_map(|start| Some(start.canonicalize().ok()?.join(absolute.strip_prefix(start).ok()?)));
+    Ok(without_dots(&real.unwrap_or(absolute)))
+}
+
+pub(crate) fn without_dots(path: &Path) -> PathBuf {
+    let mut clean = PathBuf::new();
+    for component in path.components().filter(|&component| component != Component::CurDir) {
+        if component == Component::ParentDir && clean.file_name().is_some() {
+            clean.pop();
+        } else {
+            clean.push(component);
+        }
+    }
+    clean
+}
+
+/// Returns a relative path as subjects and patterns have it, on any system.
+pub(crate) fn with_slashes(path: &Path) -> String {
+    path.iter().map(|part| part.to_string_lossy()).collect::<Vec<_>>().join("/")
+}
