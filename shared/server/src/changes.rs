@@ -23,8 +23,7 @@ pub(crate) fn receivers(values: &Values) -> Result<Vec<Receiver>, String> {
         (Some(_), Some(_)) => Err(format!("{} and {} exclude each other", inline.name(), file.name())),
         (Some(json), None) => Receiver::parse_all(&json).map_err(|why| format!("{}: {why}", inline.name())),
         (None, Some(path)) => {
-            let json = String::from_utf8(read_key_file(Path::new(&path))?).map_err(|error| error.to_string());
-            json.and_then(|json| Receiver::parse_all(&json)).map_err(|why| format!("{path}: {why}"))
+            Receiver::parse_all(&read_key_file(Path::new(&path))?).map_err(|why| format!("{path}: {why}"))
         }
     }
 }
