@@ -69,6 +69,8 @@ Parameters:
     Description: "Logs each request with its caller. The account needs a CloudWatch role for API Gateway in this region." }
   DetailedMetrics: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Metrics for each path and method, which CloudWatch charges for." }
+  Usage: { Type: String, Default: "false", AllowedValues: ["false", "true"],
+    Description: "Whether the last day on which each principal fetched each schema id is stored: docs/guides/usage.md." }
   Search: { Type: String, Default: "true", AllowedValues: ["true", "false"],
     Description: "Whether new versions get search hints, and GET /search is answered." }
   Codecs: { Type: String, Default: "false", AllowedValues: ["false", "true"],
@@ -89,6 +91,8 @@ Parameters:
     Description: "Name of a bus of EventBridge that gets each change, such as default. Empty for none." }
   WebhooksSecret: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\w/+=.@-]+)?',
     Description: "ARN of a secret with the JSON list of webhooks. Empty for none." }
+  ExporterDestinations: { Type: String, Default: "", AllowedPattern: '(https?://[^\s,@?#*]+(,https?://[^\s,@?#*]+)*)?',
+    Description: "URLs, with commas between, of the registries and OAuth token endpoints that exporters may call. It needs Changes=true." }
   StreamArn: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:dynamodb:[a-z0-9-]+:[0-9]{12}:table/[\w.-]+/stream/[\w.:-]+)?',
     Description: "With Changes=true, the stream of an ExistingTable. It may have any view type." }
   ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
@@ -189,6 +193,8 @@ Rules:
     Assertions:
       - Assert: !And [!Equals [!Ref EventBus, ""], !Equals [!Ref WebhooksSecret, ""]]
         AssertDescription: EventBus and WebhooksSecret need Changes=true.
+      - Assert: !Equals [!Ref ExporterDestinations, ""]
+        AssertDescription: ExporterDestinations needs Changes=true.
   DataKeysHaveAKey:
     RuleCondition: !Not [!Equals [!Ref KmsDataKeys, ""]]
     Assertions:
@@ -239,7 +245,9 @@ Conditions:
   IsReplica: !Equals [!Ref Replica, "true"]
   UnwrapsDeks: !Not [!Equals [!Ref KekKmsKeyArns, ""]]
   WrapsDeks: !And [!Condition UnwrapsDeks, !Not [!Condition IsReplica]]
-  NotesKeyUse: !And [!Not [!Condition IsReplica], !Or [!Equals [!Ref Access, keys], !Equals [!Ref Access, report-only]]]
+  NotesKeyUse: !And
+    - !Not [!Condition IsReplica]
+    - !Or [!Equals [!Ref Access, keys], !Equals [!Ref Access, report-only], !Equals [!Ref Usage, "true"]]
   HasCodecs: !Equals [!Ref Codecs, "true"]
   LimitsReaders: !Not [!Equals [!Ref ReaderConcurrency, "none"]]
   HasUi: !Equals [!Ref Ui, "true"]
@@ -249,6 +257,7 @@ Conditions:
   HasAlarms: !Not [!Equals [!Ref AlarmTopicArn, ""]]
   HasChanges: !Equals [!Ref Changes, "true"]
   HasEventBus: !Not [!Equals [!Ref EventBus, ""]]
+  HasExporters: !Not [!Equals [!Ref ExporterDestinations, ""]]
   HasWebhooks: !Not [!Equals [!Ref WebhooksSecret, ""]]
   WatchesChanges: !And [!Condition HasChanges, !Condition HasAlarms]
   Gradual: !And [!Condition HasAlarms, !Not [!Equals [!Ref Rollout, AllAtOnce]]]
@@ -278,6 +287,7 @@ Globals:
       - 0
       - [!Ref Tracing, !Ref Architecture, !Ref MemorySize, !Ref ExistingTable, !Ref Replica, !Ref BasePath, !Ref IdRange,
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search, !Ref Changes, !Ref ChangesSource,
+         !Ref ExporterDestinations, !Ref Usage,
          !Ref KekKmsKeyArns, !Ref ReaderConcurrency, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
          !Ref MaxStalenessSeconds, !Ref PlatformLog,
@@ -296,6 +306,8 @@ Globals:
         REGISTRAR_SEARCH: !Ref Search
         REGISTRAR_CHANGES: !Ref Changes
         REGISTRAR_CHANGES_SOURCE: !Ref ChangesSource
+        REGISTRAR_EXPORTER_DESTINATIONS: !Ref ExporterDestinations
+        REGISTRAR_USAGE: !Ref Usage
         REGISTRAR_KMS_DATA_KEYS: !Ref KmsDataKeys
         REGISTRAR_KEK_KMS_KEY_ARNS: !Ref KekKmsKeyArns
         REGISTRAR_FRONTS: rest-api
@@ -837,6 +849,16 @@ Resources:
               Condition:
                 ForAllValues:StringLike:
                   dynamodb:LeadingKeys: [FEED, LOG, OUT/*, CON/*, DEAD/*]
+            - !If
+              - HasExporters
+              - Sid: WriteExporters
+                Effect: Allow
+                Action: [dynamodb:PutItem, dynamodb:DeleteItem]
+                Resource: *tableArn
+                Condition:
+                  ForAllValues:StringLike:
+                    dynamodb:LeadingKeys: [EXP, EXP/*]
+              - !Ref AWS::NoValue
             - { Sid: CheckLayout, Effect: Allow, Action: "dynamodb:ConditionCheckItem", Resource: *tableArn }
             - Sid: ReadStream
               Effect: Allow
@@ -963,7 +985,7 @@ Resources:
       Principal: apigateway.amazonaws.com
       SourceArn: !Sub "arn:${AWS::Partition}:execute-api:${AWS::Region}:${AWS::AccountId}:${Api}/authorizers/*"
 
-  # The read function cannot write the last use of a key. It logs the use, and the write function gets that line.
+  # The read function cannot write the last use of a key or schema. It logs the use, and the write function gets that line.
   KeyUse:
     Type: AWS::Logs::SubscriptionFilter
     Condition: NotesKeyUse

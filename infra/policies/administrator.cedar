@@ -5,6 +5,7 @@ permit (
   principal,
   action in [
     Action::"manageKeys",
+    Action::"manageExporters",
     Action::"managePolicy"
   ],
   resource is Registry

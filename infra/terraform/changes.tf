@@ -16,6 +16,11 @@ locals {
       Resource  = local.table_arn
       Condition = { "ForAllValues:StringLike" = { "dynamodb:LeadingKeys" = ["FEED", "LOG", "OUT/*", "CON/*", "DEAD/*"] } }
     }
+    WriteExporters = {
+      Action    = ["dynamodb:PutItem", "dynamodb:DeleteItem"]
+      Resource  = local.table_arn
+      Condition = { "ForAllValues:StringLike" = { "dynamodb:LeadingKeys" = ["EXP", "EXP/*"] } }
+    }
     CheckLayout = {
       Action   = "dynamodb:ConditionCheckItem"
       Resource = local.table_arn
@@ -39,6 +44,7 @@ locals {
   }
   change_rights = compact([
     "WriteFeed", "CheckLayout", "ReadStream", "KeepFailedRecords",
+    length(var.exporter_destinations) == 0 ? "" : "WriteExporters",
     var.event_bus == "" ? "" : "PutEvents", var.webhooks_secret == "" ? "" : "ReadWebhooks",
   ])
 }

@@ -268,6 +268,22 @@ variable "webhooks_secret" {
   }
 }
 
+variable "exporter_destinations" {
+  description = "URLs of the registries and OAuth token endpoints that exporters may call: docs/guides/exporters.md."
+  type        = list(string)
+  default     = []
+  validation {
+    condition     = alltrue([for url in var.exporter_destinations : var.changes && can(regex("^https?://[^ ,@?#*]+$", url))])
+    error_message = "Give whole http or https URLs. Exporters need changes = true."
+  }
+}
+
+variable "usage" {
+  description = "Whether the last day on which each principal fetched each schema id is stored: docs/guides/usage.md."
+  type        = bool
+  default     = false
+}
+
 variable "stream_arn" {
   description = "With changes = true, the stream of an existing_table. It may have any view type."
   type        = string

@@ -77,7 +77,8 @@ def secrets_add_only_the_right_to_read_them(variant):
 
 @on("default", "load-balancer")
 def the_use_of_keys_goes_from_the_log_of_the_reader_to_the_writer(variant):
-    for stack in (Stack(variant), Stack(variant, Access="report-only")):
+    for stack in (Stack(variant), Stack(variant, Access="report-only"),
+                  *([Stack(variant, Access="anonymous", Usage="true")] if variant == "default" else [])):
         same(stack.one("SubscriptionFilter"), {"LogGroupName": "<ReadLogs>", "DestinationArn": "<WriteFunctionAliaslive>",
                                                "FilterPattern": '{ $.target = "registrar::key_use" }'})
         same(stack.all("Permission")[stack.resources["KeyUse"]["DependsOn"]]["Principal"], "logs.amazonaws.com")

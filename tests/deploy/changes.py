@@ -17,12 +17,13 @@ OTHER = {
     "Grants": '{"*":["viewer"]}', "Issuers": "[]", "SecretArns": SECRET, "AccessCacheSeconds": 5, "AuditDays": 0, "AuditLogGroup": "audit",
     "KekKmsKeyArns": KEYS["KmsKeyArn"] + "3", "UiUrl": "https://a.example/ui", "UiDashboardUrl": "https://b.example/",
     "MaxStalenessSeconds": 5, "TableName": "restored", "MaxReadUnits": 900, "MaxWriteUnits": 50,
+    "ExporterDestinations": "https://backup.example",
     "ChangesDays": 7, "ChangesSource": "https://a.example", "EventBus": "orders", "WebhooksSecret": SECRET, "StreamArn": STREAM + "1",
 }
 # What a parameter needs beside it.
 BESIDE = {"UserPoolArn": POOL, "UserPoolScopes": POOL, "AuthorizerArn": OWN_AUTHORIZER, "StageName": OWN_AUTHORIZER,
           "CertificateRules": {"TrustStoreArn": TRUST_STORE}, "TableName": {"ExistingTable": "", "TableName": "schemas"}}
-BESIDE |= dict.fromkeys(("ChangesDays", "EventBus", "WebhooksSecret"), {"Changes": "true"})
+BESIDE |= dict.fromkeys(("ChangesDays", "ExporterDestinations", "EventBus", "WebhooksSecret"), {"Changes": "true"})
 BESIDE["StreamArn"] = {"Changes": "true", "ExistingTable": "schemas", "StreamArn": STREAM}
 
 

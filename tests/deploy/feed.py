@@ -56,3 +56,18 @@ def a_destination_without_the_function_and_a_function_without_a_stream_are_refus
     for given in ({"EventBus": "default"}, {"WebhooksSecret": SECRET}, ON | {"ExistingTable": "schemas"}, ON | {"StreamArn": STREAM},
                   ON | {"ExistingTable": "schemas", "StreamArn": STREAM, "Replica": "true"}):
         assert refuses(variant, **given), given
+
+
+@on("default")
+def exporters_need_the_function_and_add_only_the_right_to_write_their_items(variant):
+    def rights(stack):
+        return {one["Sid"]: one.get("Condition") for one in statements(stack, stack.behind("<ChangesFunction>"))}
+
+    listed = {"ExporterDestinations": "https://a.example,https://b.example/registry"}
+    stack = Stack(variant, **ON, **listed)
+    same({sid: condition for sid, condition in rights(stack).items() if sid not in rights(Stack(variant, **ON))},
+         {"WriteExporters": {"ForAllValues:StringLike": {"dynamodb:LeadingKeys": ["EXP", "EXP/*"]}}})
+    for function in ("WriteFunction", "ChangesFunction"):
+        same(stack.variables(function)["REGISTRAR_EXPORTER_DESTINATIONS"], listed["ExporterDestinations"])
+    for given in (listed, ON | {"ExporterDestinations": "https://*.example"}, ON | {"ExporterDestinations": "https://me:secret@a.example"}):
+        assert refuses(variant, **given), given

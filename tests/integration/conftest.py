@@ -29,10 +29,10 @@ def serve():
     """Starts `registrar serve` on a free port, in memory unless the flags name data. It ends with the test."""
     with contextlib.ExitStack() as running:
 
-        def start(*flags, env=None, **more):
+        def start(*flags, env=None, listen="127.0.0.1:0", **more):
             flags = [str(flag) for flag in flags]
             place = [] if {"--data", "--table", "--in-memory"} & set(flags) else ["--in-memory"]
-            return running.enter_context(Serve("--listen", "127.0.0.1:0", *place, *flags, env=MADE_UP_AWS | (env or {}), **more))
+            return running.enter_context(Serve("--listen", listen, *place, *flags, env=MADE_UP_AWS | (env or {}), **more))
 
         yield start
 

@@ -134,6 +134,8 @@ def with_program() -> list[Stage]:
         Stage("go", ["python tests/clients/closed/run.py go", "python tests/clients/snippets.py go"], tools=["go-client"], needs=PROGRAM),
         Stage("java", [f"{PYTEST} tests/clients/java/test_client.py"], tools=["java-client"], needs=PROGRAM),
         Stage("kafka", long=[f"{PYTEST} tests/clients/java/test_broker.py"], tools=["java-broker", "java-flink", "kcat"], needs=PROGRAM),
+        Stage("go-exporters", [f"python tests/clients/go/exporters/run.py {target('clients-go-exporters')}"],
+              tools=["go-client"], needs=PROGRAM),
         Stage("rust", ["python tests/clients/snippets.py rust",
                        f"python tests/clients/against_serve.py {target('clients-rust/debug/registrar-client-tests')}"],
               needs=[*PROGRAM, "rust-client"]),

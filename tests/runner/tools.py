@@ -112,6 +112,7 @@ def go_client() -> None:
     require("go")
     go = ["env", "CGO_ENABLED=0", "go", "-C", "tests/clients/go"]
     run(*go, "build", "-mod=readonly", "-buildvcs=false", "-o", TARGET / "clients-go", ".")
+    run(*go, "build", "-mod=readonly", "-buildvcs=false", "-o", TARGET / "clients-go-exporters", "./exporters")
 
 
 TOOLS: dict[str, Callable[[], None]] = {

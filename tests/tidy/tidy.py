@@ -75,6 +75,10 @@ for configured in ("", "-registry", "-http", "-lambda", "-server"):
 MAY_USE["registrar-text"] = set()
 for reading in ("", "-client", "-codecs", "-http", "-identity", "-lambda", "-net", "-pages", "-server", "-transfer"):
     MAY_USE["registrar" + reading].add("registrar-text")
+MAY_USE["registrar-exporters"] = {"registrar-client", "registrar-delivery", "registrar-http", "registrar-model", "registrar-net",
+                                  "registrar-registry", "registrar-settings", "registrar-store", "registrar-transfer"}
+for copying in ("-server", "-changes"):
+    MAY_USE["registrar" + copying].add("registrar-exporters")
 # The other crates that these may use, because they only compute. A crate that is not named here has no such limit.
 MAY_USE_OTHERS = {
     "registrar-model": {"strum", "uuid"},
@@ -246,6 +250,7 @@ def check_dependencies_are_explained(meta):
 # The files with error texts, and strings in them that are not error texts.
 ERROR_TEXTS = ["shared/http/src/endpoints/errors.rs", "shared/http/src/endpoints/drafts/errors.rs", "shared/http/src/endpoints/common/timeout.rs", "shared/model/src/rules.rs"]
 ERROR_TEXTS.append("shared/http/src/endpoints/states/errors.rs")
+ERROR_TEXTS.append("shared/http/src/endpoints/exporters/errors.rs")
 ERROR_TEXTS.append("shared/http/src/endpoints/key_registry/errors.rs")
 ERROR_TEXTS.append("shared/http/src/endpoints/content_rules/errors.rs")
 ERROR_TEXTS.append("shared/http/src/endpoints/changes/errors.rs")

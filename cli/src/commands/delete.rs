@@ -30,7 +30,7 @@ pub(crate) struct Delete {
 
 impl Delete {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, subject) = (self.server.open().await?, &self.subject);
+        let (client, subject) = (self.server.open().await?.uncounted(), &self.subject);
         let version = match self.version {
             // After the soft delete, `latest` would be another version.
             Some(latest @ VersionName::Latest) => {
@@ -45,6 +45,7 @@ impl Delete {
             }
             None => (calls::delete_subject(subject).read_as(), format!("all versions of {subject}")),
         };
+        super::usage::warn_of_recent_use(&client, subject, version).await;
         if self.permanent && !self.yes {
             confirm(&what)?;
         }

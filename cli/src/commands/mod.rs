@@ -21,6 +21,7 @@ mod doctor;
 mod drafts;
 mod encode;
 mod export;
+mod exporters;
 mod get;
 mod health;
 mod import;
@@ -51,6 +52,7 @@ mod table;
 mod tag;
 mod undelete;
 pub(crate) mod upgrade;
+mod usage;
 mod validate;
 mod verify;
 mod versions;
@@ -72,6 +74,8 @@ pub(crate) enum ToolCommand {
     Pull(pull::Pull),
     /// Write a registrar.toml for the schema files of a folder
     Init(init::Init),
+    /// Manage the exporters, by which a server copies subjects to another registry
+    Exporters(exporters::Exporters),
     /// Register the versions of an exported folder that a registry lacks
     Apply(apply::Apply),
     /// Check the invariants of a registry
@@ -114,6 +118,10 @@ pub(crate) enum ToolCommand {
     State(state::State),
     /// Make a soft-deleted version live again
     Undelete(undelete::Undelete),
+    /// Show when the versions of a subject were last fetched
+    Usage(usage::Usage),
+    /// List the versions that nobody has fetched for some days and nothing refers to
+    Unused(usage::Unused),
     /// Show or change the compatibility level and other settings
     Config(config::Config),
     /// Show or change the mode
@@ -175,6 +183,7 @@ impl ToolCommand {
             Self::Push(command) => Box::pin(command.run()).await,
             Self::Pull(command) => Box::pin(command.run()).await,
             Self::Init(command) => command.run(),
+            Self::Exporters(command) => Box::pin(command.run()).await,
             Self::Apply(command) => Box::pin(command.run()).await,
             Self::Verify(command) => Box::pin(command.run()).await,
             Self::Health(command) => command.run().await,
@@ -196,6 +205,8 @@ impl ToolCommand {
             Self::Delete(command) => command.run().await,
             Self::State(command) => Box::pin(command.run()).await,
             Self::Undelete(command) => Box::pin(command.run()).await,
+            Self::Usage(command) => command.run().await,
+            Self::Unused(command) => Box::pin(command.run()).await,
             Self::Config(command) => command.run().await,
             Self::Mode(command) => command.run().await,
             Self::Rules(command) => Box::pin(command.run()).await,

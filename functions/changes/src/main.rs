@@ -23,7 +23,7 @@ const RESERVE: Duration = Duration::from_secs(50);
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
     let worker = &Worker::start().await?;
-    let (consumers, webhooks) = (&consumers(worker), &Webhooks::default());
+    let (consumers, webhooks) = (&consumers(worker)?, &Webhooks::default());
     let invoke = move |event: LambdaEvent<Value>| async move {
         let left = event.context.deadline().duration_since(SystemTime::now()).unwrap_or_default();
         let errors =
@@ -35,13 +35,16 @@ async fn main() -> Result<(), lambda_runtime::Error> {
 }
 
 /// The consumers that are the same for the life of an instance.
-fn consumers(worker: &Worker) -> Vec<Arc<dyn Consumer>> {
+fn consumers(worker: &Worker) -> Result<Vec<Arc<dyn Consumer>>, String> {
     let source = worker.values.get(&declared::REGISTRAR_CHANGES_SOURCE);
     let mut consumers: Vec<Arc<dyn Consumer>> = Vec::new();
     if let Some(bus) = worker.values.get(&declared::REGISTRAR_EVENT_BUS) {
         consumers.push(Arc::new(Bus::new(bus, source)));
     }
-    consumers
+    if let Some(exporters) = registrar_exporters::Exporters::new(worker.service.registry(), &worker.values, false)? {
+        consumers.push(Arc::new(exporters));
+    }
+    Ok(consumers)
 }
 
 /// Returns what has failed. A receiver that refuses a change is not among it: its sender keeps its own pauses.

@@ -91,6 +91,8 @@ pub enum Action {
     ReadAudit,
     /// Create, list, rotate and revoke keys.
     ManageKeys,
+    /// Read, create, change, pause and delete exporters, which can copy every subject.
+    ManageExporters,
     /// Read and change grants and custom policies; explain the rights of others.
     ManagePolicy,
 }
@@ -136,16 +138,19 @@ impl Action {
             | Self::UpdateMode
             | Self::ChangeContext
             | Self::ReadAudit => Role::Operator,
-            Self::ManageKeys | Self::ManagePolicy => Role::Administrator,
+            Self::ManageKeys | Self::ManageExporters | Self::ManagePolicy => Role::Administrator,
         }
     }
 
     /// Whether it is an action on this kind of resource.
     pub fn applies_to(self, resource: Resource<'_>) -> bool {
         match self {
-            Self::ReadServer | Self::ReadKek | Self::ManageKeks | Self::ManageKeys | Self::ManagePolicy => {
-                resource == Resource::Registry
-            }
+            Self::ReadServer
+            | Self::ReadKek
+            | Self::ManageKeks
+            | Self::ManageKeys
+            | Self::ManageExporters
+            | Self::ManagePolicy => resource == Resource::Registry,
             Self::ReadContext | Self::ReadById | Self::ImportSchema | Self::ChangeContext => {
                 matches!(resource, Resource::Context(_))
             }

@@ -77,6 +77,8 @@ pub enum ErrorCode {
     ModeNotSet = 40409,
     /// the resource has none of the associations to delete
     AssociationNotFound = 40410,
+    /// no exporter has this name
+    ExporterNotFound = 40450,
     /// no content rule has this name
     ContentRuleNotFound = 40460,
     /// there is no such KEK or DEK in scope; the message names the KEK, or the subject of the DEK
@@ -103,8 +105,20 @@ pub enum ErrorCode {
     NoActiveVersion = 40907,
     /// a STRONG association cannot be changed, and cannot be deleted without its subject
     AssociationFrozen = 40908,
-    /// another content rule has this name
+    /// the name of the exporter is missing or invalid
+    InvalidExporterName = 40950,
+    /// a setting, the context or a rename format of the exporter is missing or invalid, or its destination is not listed
+    InvalidExporterConfig = 40951,
+    /// an entry in the subjects of the exporter is invalid
+    InvalidExporterSubjects = 40952,
+    /// another content rule, or another exporter, has this name
     ContentRuleExists = 40960,
+    /// the exporter to resume is not paused
+    ExporterRunning = 40961,
+    /// the exporter must be paused first
+    ExporterNotPaused = 40963,
+    /// the registry has the maximum number of exporters
+    TooManyExporters = 40964,
     /// the KEK, or the version of the DEK, exists
     KekOrDekExists = 40971,
     /// the versions of the DEK would have more than 400,000 bytes; delete old ones permanently, or take another KEK

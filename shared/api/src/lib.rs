@@ -20,6 +20,7 @@ mod drafts;
 mod entries;
 mod error;
 mod error_code;
+mod exporters;
 mod key_registry;
 mod messages;
 mod nullable;
@@ -28,6 +29,7 @@ mod schema;
 mod search;
 mod server;
 mod states;
+mod usage;
 mod write;
 
 #[cfg(feature = "schemars")]
@@ -46,6 +48,7 @@ pub use drafts::Draft;
 pub use entries::Entries;
 pub use error::ErrorBody;
 pub use error_code::ErrorCode;
+pub use exporters::{Exporter, ExporterResponse, ExporterStatus};
 pub use key_registry::{Dek, Kek};
 pub use messages::{DecodedMessage, EncodedMessage, ExactJson, InferredSchema};
 pub use nullable::or_null;
@@ -59,6 +62,7 @@ pub use server::{
     Stats,
 };
 pub use states::{SubjectSummary, VersionState};
+pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, VersionUsage};
 pub use write::to_json;
 
 /// A text of an answer: borrowed where it is written, owned where it is read.

@@ -10,10 +10,10 @@ use crate::Call;
 use crate::text::encoded;
 use http::Method;
 use registrar_api::{
-    Association, Changes, CompatibilityCheckResponse, Context, ContextId, DeadLetter, Explanation, ExtendedSchema,
-    FeedSwitch, FoundVersion, Key, RegisterSchemaResponse, Schema, SchemaRegistryDeployment,
-    SchemaRegistryServerVersion, SchemaString, ServerClusterId, Stats, SubjectSummary, SubjectVersion, VersionState,
-    Webhook,
+    Association, Changes, CompatibilityCheckResponse, Context, ContextId, DeadLetter, Explanation, Exporter,
+    ExporterStatus, ExtendedSchema, FeedSwitch, FoundVersion, Key, RegisterSchemaResponse, Schema,
+    SchemaRegistryDeployment, SchemaRegistryServerVersion, SchemaString, ServerClusterId, Stats, SubjectSummary,
+    SubjectUsage, SubjectVersion, VersionState, Webhook,
 };
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
@@ -270,6 +270,66 @@ pub fn resend_webhook(webhook: &str) -> Call<IgnoredAny> {
 /// Deletes the dead letters and the progress of a webhook. Only in registrar.
 pub fn forget_webhook(webhook: &str) -> Call<IgnoredAny> {
     Call::new(Method::DELETE, format!("/x/webhooks/{}", encoded(webhook)), None)
+}
+
+/// Lists the names of the exporters.
+pub fn exporters() -> Call<Vec<String>> {
+    Call::new(Method::GET, "/exporters", None)
+}
+
+/// Creates an exporter.
+pub fn create_exporter(body: Value) -> Call<Value> {
+    Call::new(Method::POST, "/exporters", Some(body))
+}
+
+/// Reads an exporter.
+pub fn exporter(name: &str) -> Call<Exporter<'static>> {
+    Call::new(Method::GET, format!("/exporters/{}", encoded(name)), None)
+}
+
+/// Changes members of a paused exporter.
+pub fn update_exporter(name: &str, body: Value) -> Call<Value> {
+    Call::new(Method::PUT, format!("/exporters/{}", encoded(name)), Some(body))
+}
+
+/// Deletes an exporter.
+pub fn delete_exporter(name: &str) -> Call<IgnoredAny> {
+    Call::new(Method::DELETE, format!("/exporters/{}", encoded(name)), None)
+}
+
+/// Reads the state of an exporter.
+pub fn exporter_status(name: &str) -> Call<ExporterStatus<'static>> {
+    Call::new(Method::GET, format!("/exporters/{}/status", encoded(name)), None)
+}
+
+/// Reads the settings of an exporter.
+pub fn exporter_config(name: &str) -> Call<Value> {
+    Call::new(Method::GET, format!("/exporters/{}/config", encoded(name)), None)
+}
+
+/// Changes settings of a paused exporter.
+pub fn update_exporter_config(name: &str, body: Value) -> Call<Value> {
+    Call::new(Method::PUT, format!("/exporters/{}/config", encoded(name)), Some(body))
+}
+
+/// Pauses an exporter.
+pub fn pause_exporter(name: &str) -> Call<Value> {
+    Call::new(Method::PUT, format!("/exporters/{}/pause", encoded(name)), None)
+}
+
+/// Lets a paused exporter go on.
+pub fn resume_exporter(name: &str) -> Call<Value> {
+    Call::new(Method::PUT, format!("/exporters/{}/resume", encoded(name)), None)
+}
+
+/// Makes a paused exporter compare everything again.
+pub fn reset_exporter(name: &str) -> Call<Value> {
+    Call::new(Method::PUT, format!("/exporters/{}/reset", encoded(name)), None)
+}
+
+/// Reads when up to 100 versions of a subject were last fetched. Only in registrar.
+pub fn usage(subject: impl Display) -> Call<SubjectUsage<'static>> {
+    Call::new(Method::GET, format!("/x/usage?subject={}", encoded(subject)), None)
 }
 
 /// Lists the API keys. Only in registrar.

@@ -17,6 +17,7 @@ mod remote;
 mod sigv4;
 mod text;
 mod transport;
+mod usage;
 
 pub use aws_json::AwsReader;
 pub use call::{Call, Whole};
@@ -30,3 +31,4 @@ pub use remote::Remote;
 pub use sigv4::Signer;
 pub use text::plain;
 pub use transport::Transport;
+pub use usage::whole_usage;

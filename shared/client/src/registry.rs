@@ -56,6 +56,15 @@ impl RegistryClient {
         }
     }
 
+    /// The same client for a tool whose fetches are no use of a schema.
+    #[must_use]
+    pub fn uncounted(mut self) -> Self {
+        if let Self::Remote(remote) = &mut self {
+            remote.headers.insert(registrar_api::UNCOUNTED_HEADER, http::HeaderValue::from_static("true"));
+        }
+        self
+    }
+
     /// Makes a call whose answer must have the text of a schema. The types read a missing text as an empty one.
     pub async fn schema<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Whole<T>, Failure> {
         let answer = self.call(call.whole()).await?;

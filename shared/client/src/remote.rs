@@ -22,7 +22,7 @@ pub struct Remote {
     preferred: AtomicUsize,
     retries: u16,
     credentials: Option<Credentials>,
-    headers: HeaderMap,
+    pub(crate) headers: HeaderMap,
     client: HttpsClient,
 }
 

@@ -6,7 +6,7 @@ mod pages;
 pub use pages::is_loopback;
 
 use crate::{AllowedOrigins, HttpOptions, KeptOptions, ResponseHeaders, Telemetry};
-use registrar_registry::{LocalKeyProvider, Settings};
+use registrar_registry::{Destinations, LocalKeyProvider, Settings};
 use registrar_settings::{About, SettingError, Values, declared};
 use std::sync::Arc;
 
@@ -37,6 +37,9 @@ fn registry(values: &Values) -> Result<Settings, SettingError> {
     if let Some(provider) = values.parse(&declared::REGISTRAR_LOCAL_KMS_SECRET, provider)? {
         settings.key_providers.push(Arc::new(provider));
     }
+    let destinations =
+        values.parse(&declared::REGISTRAR_EXPORTER_DESTINATIONS, |text| Ok(Destinations::parse(text)?))?;
+    settings.exporter_destinations = destinations.unwrap_or_default();
     Ok(settings)
 }
 

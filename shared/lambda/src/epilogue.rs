@@ -1,12 +1,12 @@
 //! The last steps of an invocation. Lambda freezes an instance after its answer, so nothing can wait for the background.
 
 use crate::embedded_metrics::EmbeddedMetrics;
-use registrar_http::Traces;
+use registrar_http::{HttpService, Traces};
 use registrar_store::{Deadline, Store, TimeLimit};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The time of each of two steps. Together they fit into the reserve of `time`.
+/// The time of each of three steps. Together they fit into the reserve of `time`.
 const PATIENCE: Duration = Duration::from_millis(500);
 
 pub(crate) struct Epilogue {
@@ -15,8 +15,11 @@ pub(crate) struct Epilogue {
 }
 
 impl Epilogue {
-    /// Reads the gauges if a commit has changed them, and sends metrics and spans. No failure changes the answer.
-    pub(crate) async fn run(&self, store: &Store) {
+    /// Notes fetches, reads the gauges if a commit has changed them, and sends metrics and spans. No failure changes the answer.
+    pub(crate) async fn run(&self, store: &Store, service: &HttpService) {
+        if tokio::time::timeout(PATIENCE, service.store_fetches()).await.is_err() {
+            tracing::warn!("fetches were not noted in time; the next invocation repeats them");
+        }
         if store.take_census_change() && self.metrics.is_some() {
             match store.for_request(&Deadline::new(TimeLimit::Within(PATIENCE))).census().await {
                 Ok(census) => census.record(),

@@ -1,37 +1,63 @@
-//! The last use of keys, from the lines that the read function logs and a subscription delivers.
+//! The last use of keys and schemas, from the lines that the read function logs and a subscription delivers.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use flate2::read::GzDecoder;
 use registrar_http::{DAY_MILLIS, KEY_USE};
-use registrar_store::{KeyId, Store};
+use registrar_model::{ContextName, Guid, SchemaId};
+use registrar_store::{FetchKind, FetchedSchema, KeyId, LastFetch, Store};
 use serde_json::Value;
 use std::collections::HashSet;
 use std::io::{BufReader, Read};
 
 /// Bounds what a small event can unpack to.
 const MAX_BYTES: u64 = 8 << 20;
+const SIDE_BY_SIDE: usize = 16;
 
 /// Notes the uses in an event. Lambda repeats the event after an error, which does no harm.
 pub(crate) async fn note(store: &Store, event: &Value) -> Result<(), String> {
     let today = store.runtime().now_millis() / DAY_MILLIS;
-    for (key, day) in uses(event, today).ok_or("the event holds no lines of a log")? {
+    let lines = lines(event).ok_or("the event holds no lines of a log")?;
+    for (key, day) in uses(&lines, today) {
         store.note_key_use(key, day).await.map_err(|error| error.to_string())?;
+    }
+    let fetches: Vec<_> = lines.iter().filter_map(|fields| fetch(fields, today)).collect();
+    for fetches in fetches.chunks(SIDE_BY_SIDE) {
+        let writes = fetches.iter().map(|(schema, fetch)| store.note_fetch(schema, fetch));
+        futures_util::future::try_join_all(writes).await.map_err(|error| error.to_string())?;
     }
     Ok(())
 }
 
-/// Skips other lines, such as the one by which CloudWatch tries a new subscription.
-fn uses(event: &Value, today: u64) -> Option<HashSet<(KeyId, u64)>> {
+/// Returns the fields of each use. Skips other lines, such as the one by which CloudWatch tries a new subscription.
+fn lines(event: &Value) -> Option<Vec<Value>> {
     let packed = STANDARD.decode(event["awslogs"]["data"].as_str()?).ok()?;
     let data: Value = serde_json::from_reader(BufReader::new(GzDecoder::new(&*packed).take(MAX_BYTES))).ok()?;
-    let key_use = |logged: &Value| {
+    let fields = |logged: &Value| {
         let line: Value = serde_json::from_str(logged["message"].as_str()?).ok()?;
-        let fields = line.get("fields").filter(|_| line["target"] == KEY_USE)?;
-        // The noted day never falls, so one in the future would stay.
-        Some((KeyId::parse(fields["key_id"].as_str()?)?, fields["day"].as_u64()?.min(today)))
+        line.get("fields").filter(|_| line["target"] == KEY_USE).cloned()
     };
-    Some(data["logEvents"].as_array()?.iter().filter_map(key_use).collect())
+    Some(data["logEvents"].as_array()?.iter().filter_map(fields).collect())
+}
+
+/// The noted day never falls, so one in the future would stay.
+fn day(fields: &Value, today: u64) -> Option<u64> {
+    Some(fields["day"].as_u64()?.min(today))
+}
+
+fn uses(lines: &[Value], today: u64) -> HashSet<(KeyId, u64)> {
+    lines.iter().filter_map(|fields| KeyId::parse(fields["key_id"].as_str()?).zip(day(fields, today))).collect()
+}
+
+fn fetch(fields: &Value, today: u64) -> Option<(FetchedSchema, LastFetch)> {
+    let schema = match fields["guid"].as_str() {
+        Some(guid) => FetchedSchema::Guid(Guid::parse(guid)?),
+        None => {
+            FetchedSchema::Id(ContextName::parse(fields["context"].as_str()?)?, SchemaId::new(fields["id"].as_i64()?)?)
+        }
+    };
+    let (principal, kind) = (fields["principal"].as_str()?.to_owned(), FetchKind::parse(fields["kind"].as_str()?)?);
+    Some((schema, LastFetch { principal, kind, day: day(fields, today)? }))
 }
 
 #[cfg(test)]
@@ -54,8 +80,8 @@ mod tests {
             let mut packed = GzEncoder::new(Vec::new(), Compression::fast());
             serde_json::to_writer(&mut packed, &json!({"logEvents": [{"message": message}]})).unwrap();
             let event = json!({"awslogs": {"data": STANDARD.encode(packed.finish().unwrap())}});
-            assert_eq!(uses(&event, 7), Some(KeyId::parse(id).zip(day).into_iter().collect()), "{message}");
+            assert_eq!(uses(&lines(&event).unwrap(), 7), KeyId::parse(id).zip(day).into_iter().collect(), "{message}");
         }
-        assert_eq!(uses(&json!({"awslogs": {"data": "AAAA"}}), 7), None);
+        assert_eq!(lines(&json!({"awslogs": {"data": "AAAA"}})), None);
     }
 }

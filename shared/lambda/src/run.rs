@@ -76,7 +76,7 @@ async fn run_with(
     let answer = move |event: LambdaEvent<Value>| async move {
         let limit = time::limit(SystemTime::now(), event.context.deadline());
         let answer = function.invoke(event.payload, limit).await;
-        function.epilogue.run(&function.store).await;
+        function.epilogue.run(&function.store, &function.service).await;
         answer.map_err(|error| failed(&error))
     };
     lambda_runtime::run(service_fn(answer)).await

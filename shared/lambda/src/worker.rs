@@ -38,7 +38,7 @@ impl Worker {
 
     /// Writes metrics and traces. Call it at the end of each invocation.
     pub async fn finish(&self) {
-        self.function.epilogue.run(&self.store).await;
+        self.function.epilogue.run(&self.store, &self.service).await;
     }
 
     /// Reads the current value of a secret of Secrets Manager, in one attempt.

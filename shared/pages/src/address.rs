@@ -25,6 +25,7 @@ pub(crate) enum PageName {
     Settings,
     Mode,
     Contexts,
+    Exporters,
     Lookup,
     Decode,
     Statistics,

@@ -153,6 +153,8 @@ fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, Answer
         (PageName::Mode, true) => pages::mode::change(page).boxed(),
         (PageName::Contexts, false) => pages::contexts::show(page, None).boxed(),
         (PageName::Contexts, true) => pages::contexts::change(page).boxed(),
+        (PageName::Exporters, false) => pages::exporters::show(page).boxed(),
+        (PageName::Exporters, true) => pages::exporters::change(page).boxed(),
         (PageName::Lookup, false) => pages::lookup::show(page).boxed(),
         (PageName::Webhooks, false) => pages::webhooks::show(page).boxed(),
         (PageName::Webhooks, true) => pages::webhooks::change(page).boxed(),

@@ -56,6 +56,8 @@ pub enum RegistryError {
     Draft(DraftError),
     /// The feed of changes cannot be read or switched.
     Feed(FeedError),
+    /// A call about an exporter is refused.
+    Exporter(crate::ExporterError),
     /// More than a setting allows.
     OverLimit(Limit),
     /// A configuration of more than this many bytes.

@@ -12,6 +12,7 @@ mod content_rules;
 mod deleting;
 mod drafts;
 mod error;
+mod exporters;
 mod feed;
 mod foreseen;
 mod kept;
@@ -39,6 +40,10 @@ pub use backup::{History, InventoryPage, Original};
 pub use content_rules::ContentRuleError;
 pub use drafts::{DraftError, MAX_DRAFTS};
 pub use error::{Denied, InvalidMode, InvalidSchema, Limit, Posted, RegistryError};
+pub use exporters::{
+    Destinations, EXPORTER_TOKEN_URL, EXPORTER_URL, ExporterChange, ExporterError, ExporterRequest, HIDDEN,
+    MAX_EXPORTERS,
+};
 pub use feed::WEBHOOK;
 pub use foreseen::{AnswerCheck, ForeseenAnswer};
 pub use kept::Replay;
@@ -46,7 +51,7 @@ pub use key_registry::{
     DekChange, DekRequest, DekVersions, KekRequest, KekUpdate, KeyMaterial, KeyProvider, KeyRegistryError, KmsCall,
     KmsError, LocalKeyProvider, ShownDek, ShownKek,
 };
-pub use reading::{FoundVersion, SchemaAddress, SearchQuery, WholeSchema};
+pub use reading::{FoundVersion, SchemaAddress, SearchQuery, UsedVersion, WholeSchema};
 pub use registering::{Validation, ViolationLog};
 pub use registrar_content_rules::{PRESETS, Preset, Violation};
 pub use registry::Registry;

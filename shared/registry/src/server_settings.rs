@@ -42,6 +42,8 @@ pub struct Settings {
     pub searched_contexts: Vec<NamePattern>,
     /// The KMS keys that the server uses for shared KEKs.
     pub key_providers: Vec<Arc<dyn KeyProvider>>,
+    /// The addresses to which exporters may send requests.
+    pub exporter_destinations: crate::Destinations,
     /// The rules that oneofs of Protobuf are compared by.
     pub protobuf_rules: ProtobufRules,
     /// The ids that new schemas get. Those of different writers must not overlap.
@@ -92,6 +94,7 @@ impl Settings {
             ids_by_subject: values.get(&declared::REGISTRAR_IDS_BY) == "subject",
             searched_contexts: values.get(&declared::REGISTRAR_SEARCHED_CONTEXTS),
             key_providers: Vec::new(),
+            exporter_destinations: crate::Destinations::default(),
             protobuf_rules: if has_older_rules { ProtobufRules::UpTo8_3_1 } else { ProtobufRules::Newest },
             id_range: values.get(&declared::REGISTRAR_ID_RANGE),
             max_references: values.get(&declared::REGISTRAR_MAX_REFERENCES).min(MAX_REFERENCES),

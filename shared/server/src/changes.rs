@@ -44,6 +44,9 @@ pub(crate) async fn start(
     for receiver in receivers {
         consumers.push(Arc::new(Webhook::new(receiver, &source, is_alone)?));
     }
+    if let Some(exporters) = registrar_exporters::Exporters::new(service.registry(), values, is_alone)? {
+        consumers.push(Arc::new(exporters));
+    }
     for consumer in &consumers {
         let begun = consumer.begin(&store.for_request(&Deadline::new(START_TIME))).await;
         begun.map_err(|why| format!("{}: {why}", consumer.name()))?;

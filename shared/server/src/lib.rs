@@ -25,6 +25,7 @@ mod telemetry;
 mod tls;
 mod trace;
 mod upgrade;
+mod usage;
 
 pub use configuration::{Configuration, Environment, Flags};
 pub use hosted::Hosted;

@@ -82,6 +82,10 @@ pub async fn serve(options: ServeOptions) -> Result<(), String> {
         let is_alone = !matches!(place, DataPlace::Table { .. });
         changes::start(&service, &store, &settings.http.values, receivers, is_alone).await?;
     }
+    let noting = (settings.http.records_usage && may_write).then(|| service.clone());
+    if let Some(service) = noting.clone() {
+        tokio::spawn(crate::usage::keep_storing(service));
+    }
     let acceptor = Acceptor::new(service, &settings.http, long_work);
     if let Some(metrics) = metrics {
         tokio::spawn(metrics.serve(store.clone(), acceptor.clone(), may_write));
@@ -99,6 +103,9 @@ pub async fn serve(options: ServeOptions) -> Result<(), String> {
         store.bell().close();
     };
     accept(listener, acceptor, tls, end).await;
+    if let Some(service) = &noting {
+        crate::usage::finish(service).await;
+    }
     background.finish().await;
     Ok(())
 }

@@ -14,7 +14,9 @@ mod content_rules;
 mod contexts;
 mod drafts;
 mod error;
+mod exporters;
 mod feed;
+mod fetches;
 mod inventory;
 mod kept;
 mod key_registry;
@@ -45,11 +47,16 @@ pub use contexts::plans::{describe_context, remove_context};
 pub use drafts::items::{Draft, DraftEntry, DraftList, DraftNumber, MAX_DRAFT_BYTES};
 pub use drafts::plans::{add_draft, remove_draft, take_draft};
 pub use error::StoreError;
+pub use exporters::{
+    ExportMarks, ExporterItem, ExporterProgress, ExporterScan, ExporterSecret, ExporterState, ExporterValue,
+    remove_exporter, set_exporter,
+};
 pub use feed::key::Lane;
 pub use feed::{
     Bell, DeadLetter, FeedCursor, FeedEntry, FeedError, FeedHead, FeedPage, Progress, Ringing, ask_consumer,
     forget_consumer, switch_feed,
 };
+pub use fetches::{FetchKind, FetchedSchema, LastFetch};
 pub use inventory::InventoryItem;
 pub use kept::{ANSWER_LIFETIME, AnswerKind, Grounds, KeepRule, SETTLING};
 pub use key_registry::{DekItem, KekItem, MAX_DEK_BYTES, remove_kek, set_deks, set_kek};

@@ -61,7 +61,7 @@ impl Transport for Api {
 impl Api {
     /// Returns the registry behind a client.
     pub fn new(client: RegistryClient, workers: Workers) -> Self {
-        Self { name: client.name(), client, workers }
+        Self { name: client.name(), client: client.uncounted(), workers }
     }
 
     /// Returns a failure that names the registry.

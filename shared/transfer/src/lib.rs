@@ -26,6 +26,7 @@ pub use apply::{Application, SchemaFolder};
 pub use export::{Export, Exported};
 pub use finding::Finding;
 pub use import::{Comparison, Count, Import, ImportOptions, Mapping, Origin, Outcome, PlanSummary, Source};
+pub use import::{MarkStore, Marks, SubjectCopy};
 pub use sources::folder::ReadSchema;
 pub use verify::{Verified, verify};
 pub use workers::Workers;

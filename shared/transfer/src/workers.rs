@@ -5,7 +5,9 @@ use indicatif::{ProgressBar, ProgressStyle};
 use registrar_client::Failure;
 use std::cell::OnceCell;
 use std::num::NonZeroU16;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+static HIDES_PROGRESS: AtomicBool = AtomicBool::new(false);
 const BAR: &str = "{msg:13} {wide_bar} {pos}/{len}, {per_sec:0}, {eta} left";
 
 /// How many calls run at one time.
@@ -13,6 +15,11 @@ const BAR: &str = "{msg:13} {wide_bar} {pos}/{len}, {per_sec:0}, {eta} left";
 pub struct Workers(pub NonZeroU16);
 
 impl Workers {
+    /// Turns the progress bars of this process off. The terminal of a server has its log.
+    pub fn hide_progress() {
+        HIDES_PROGRESS.store(true, Relaxed);
+    }
+
     /// Returns the results in any order.
     pub(crate) async fn each<T, R>(
         self,
@@ -33,6 +40,9 @@ impl Workers {
     ) -> Result<Vec<R>, Failure> {
         let style = ProgressStyle::with_template(BAR).map_err(|error| error.to_string())?;
         let bar = ProgressBar::new(waves.iter().flatten().count() as u64).with_style(style).with_message(label);
+        if HIDES_PROGRESS.load(Relaxed) {
+            bar.set_draw_target(indicatif::ProgressDrawTarget::hidden());
+        }
         let (failure, mut results) = (OnceCell::new(), Vec::new());
         for wave in waves {
             let calls = wave.into_iter().take_while(|_| failure.get().is_none()).map(|item| work(item));

@@ -84,11 +84,18 @@ impl TranscriptLine {
 pub(crate) fn without_times(text: &str) -> String {
     let times = ["ts", "asOf", "createTs", "updateTs", "time", "created", "expires", "since"];
     let timeless = times.into_iter().fold(without_key_uses(text), |text, name| masked_time(&text, name));
+    let timeless = without_background(&timeless);
     let ids = ["\"id\":\"", "\"keyId\":\"", "\"eventId\":\"", "\"detail\":\"", "\"key\":\"rk_", "\"cursor\":\"0-"];
     let steady = ids.into_iter().fold(timeless, |text, start| masked_id(&text, start));
     masked(&masked_guids(&masked_deks(&steady)), "\"commitId\":\"", |rest| {
         (&rest[rest.find('"').unwrap_or(rest.len())..], "(commit)")
     })
+}
+
+/// Leaves out what only a process with background work knows: how far an exporter has come, and since when fetches are recorded.
+fn without_background(text: &str) -> String {
+    let text = text.replace(",\"since\":0,\"versions\"", ",\"versions\"");
+    text.split_once("\"PAUSED\",\"offset\"").map_or_else(|| text.clone(), |(state, _)| format!("{state}\"PAUSED\"}}"))
 }
 
 /// Replaces the day of each key's last use with 0.

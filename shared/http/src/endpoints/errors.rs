@@ -4,6 +4,7 @@ use super::changes::errors as changes;
 use super::common::posted::invalid_schema;
 use super::content_rules::errors as content_rules;
 use super::drafts::errors as drafts;
+use super::exporters::errors as exporters;
 use super::key_registry::errors as key_registry;
 use super::states::errors as states;
 use crate::protocol::answer_limit::not_written;
@@ -53,6 +54,7 @@ pub(crate) fn refusal(failure: Failure, route: Option<&Route>, legacy_conflict_c
         Failure::NoCodecs => Refusal::new(Code::NotFound, "The codecs are off (REGISTRAR_CODECS; on AWS, Codecs)"),
         Failure::NoSearch => Refusal::new(Code::NotFound, "The search is off (REGISTRAR_SEARCH; on AWS, Search)"),
         Failure::NoFeedOfReplica => Refusal::new(Code::FeedOff, changes::OF_REPLICA),
+        Failure::NoUsage => Refusal::new(Code::NotFound, "Usage is not recorded (REGISTRAR_USAGE; on AWS, Usage)"),
         Failure::Replica => {
             Refusal::new(Code::Denied, "This registry is a read-only replica; send changes to the region that writes")
         }
@@ -153,6 +155,7 @@ fn of_registry(error: RegistryError, route: Option<&Route>) -> Refusal {
         Error::NameNotStrict(subject) => (Code::InvalidSubject, drafts::not_strict(&subject)),
         Error::Draft(error) => drafts::refusal(error),
         Error::Feed(error) => return changes::refusal(error, |error| of_registry(error.into(), route)),
+        Error::Exporter(error) => exporters::refusal(error),
         Error::OverLimit(limit) => over_limit(limit),
         Error::ConfigTooLarge(limit) => {
             (Code::SchemaTooLarge, format!("The configuration is larger than the limit of {limit} bytes"))

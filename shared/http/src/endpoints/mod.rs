@@ -16,6 +16,7 @@ pub(crate) mod content_rules;
 pub(crate) mod contexts;
 pub(crate) mod drafts;
 pub(crate) mod errors;
+pub(crate) mod exporters;
 pub(crate) mod key_registry;
 pub(crate) mod messages;
 pub(crate) mod mode;
@@ -25,6 +26,7 @@ pub(crate) mod server;
 pub(crate) mod states;
 pub(crate) mod subjects;
 pub(crate) mod table;
+pub(crate) mod usage;
 
 use crate::service::call::Endpoints;
 use crate::service::router::Router;

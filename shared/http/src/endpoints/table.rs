@@ -27,6 +27,7 @@ use super::config::routes as config;
 use super::content_rules::routes as content_rules;
 use super::contexts::routes as contexts;
 use super::drafts::routes as drafts;
+use super::exporters::routes as exporters;
 use super::key_registry::{deks, keks};
 use super::messages::routes as messages;
 use super::mode::routes as mode;
@@ -35,6 +36,7 @@ use super::search::routes as search;
 use super::server::{health, routes as server, stats};
 use super::states::routes as states;
 use super::subjects::{routes as subjects, versions};
+use super::usage::routes as usage;
 use crate::service::route::Route;
 
 /// All routes, by path.
@@ -85,6 +87,17 @@ pub static ROUTES: &[&Route] = &[
     &deks::UNDELETE_VERSION,
     &keks::TEST,
     &keks::UNDELETE,
+    &exporters::LIST,
+    &exporters::CREATE,
+    &exporters::GET,
+    &exporters::PUT,
+    &exporters::DELETE,
+    &exporters::GET_CONFIG,
+    &exporters::PUT_CONFIG,
+    &exporters::PAUSE,
+    &exporters::RESET,
+    &exporters::RESUME,
+    &exporters::STATUS,
     &health::HEALTH,
     &health::LIVE,
     &mode::GET_TOP,
@@ -152,6 +165,7 @@ pub static ROUTES: &[&Route] = &[
     &webhooks::FORGET,
     &webhooks::DEAD_LETTERS,
     &webhooks::RESEND,
+    &usage::GET,
 ];
 
 #[cfg(test)]

@@ -42,6 +42,7 @@ pub(crate) static PATH_PARAMETERS: &[PathParameter] = &[
     },
     PathParameter { name: "name", shape: Shape::Text, meaning: "The name of a KEK.", example: "\"orders\"" },
     PathParameter { name: "webhook", shape: Shape::Text, meaning: "The name of a webhook.", example: "\"chat\"" },
+    PathParameter { name: "exporter", shape: Shape::Text, meaning: "The name of an exporter.", example: "\"backup\"" },
     PathParameter { name: "keyId", shape: Shape::Text, meaning: "The id of a key.", example: "\"5f0c9a7e31b2d846\"" },
     PathParameter {
         name: "ruleName",

@@ -40,6 +40,8 @@ pub(crate) enum Failure {
     NoSearch,
     /// A read of the feed in a replica, whose items arrive in any order.
     NoFeedOfReplica,
+    /// A question about usage, which is not recorded.
+    NoUsage,
     /// A write to a replica.
     Replica,
     /// A missing body; its name in the message.

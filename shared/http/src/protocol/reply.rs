@@ -15,6 +15,7 @@ use http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 use registrar_api::ErrorBody;
 use registrar_metrics::{Label, Metric};
 use registrar_registry::SettingStamp;
+use registrar_store::{FetchKind, FetchedSchema};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime};
 
@@ -32,6 +33,13 @@ pub(crate) trait ReplyOptions {
     fn is_open(&self) -> bool;
 }
 
+/// The schema that a response gives to its client.
+#[derive(Clone, Hash)]
+pub(crate) struct Fetch {
+    pub(crate) schema: FetchedSchema,
+    pub(crate) kind: FetchKind,
+}
+
 #[derive(Clone)]
 pub(crate) struct Reply {
     status: StatusCode,
@@ -41,6 +49,7 @@ pub(crate) struct Reply {
     state: Option<StateHeaders>,
     stamp: Option<SettingStamp>,
     warning: Option<&'static str>,
+    fetch: Option<Fetch>,
     /// Seconds; 0 for none.
     max_age: u32,
     /// Whether no cache may keep it.
@@ -69,6 +78,7 @@ impl Reply {
             state: None,
             stamp: None,
             warning: None,
+            fetch: None,
             max_age: 0,
             is_unkept: false,
             is_secret: false,
@@ -147,6 +157,14 @@ impl Reply {
 
     pub(crate) fn warning(self, warning: Option<&'static str>) -> Self {
         Self { warning, ..self }
+    }
+
+    pub(crate) fn fetched(self, fetch: Option<Fetch>) -> Self {
+        Self { fetch, ..self }
+    }
+
+    pub(crate) fn fetch(&self) -> Option<&Fetch> {
+        self.fetch.as_ref()
     }
 
     pub(crate) fn max_age(self, seconds: u32) -> Self {

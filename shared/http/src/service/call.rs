@@ -3,6 +3,7 @@
 use super::kept::KeptAnswers;
 use super::route::Route;
 use super::router::Router;
+use super::usage::FetchNotes;
 use crate::HttpOptions;
 use crate::gate::{Caller, Gate, sealing};
 use crate::protocol::answer_limit::AnswerRoom;
@@ -16,14 +17,16 @@ use crate::protocol::path::Params;
 use crate::protocol::query::Query;
 use crate::protocol::read::{Body, Mismatch, parse};
 use crate::protocol::refusal::Refusal;
+use crate::protocol::reply::Fetch;
 use crate::protocol::state_headers::StateHeaders;
 use bytes::Bytes;
 use futures_util::lock::Mutex;
 use registrar_api::to_json;
 use registrar_formats::json_extent;
 use registrar_formats::json_text::Value;
-use registrar_model::{DatedState, Subject, Version, VersionSpec};
+use registrar_model::{ContextName, DatedState, SchemaId, Subject, Version, VersionSpec};
 use registrar_registry::{Paged, Registry, RegistryError, SettingStamp, Window};
+use registrar_store::{FetchKind, FetchedSchema};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
@@ -52,6 +55,8 @@ pub(crate) struct Shared {
     /// `None` if no answers are kept.
     pub(crate) kept: Option<KeptAnswers>,
     pub(crate) readiness: Readiness,
+    /// `None` unless usage is recorded.
+    pub(crate) fetches: Option<FetchNotes>,
 }
 
 /// One request for one route.
@@ -188,11 +193,23 @@ pub(crate) struct Answered {
     pub(crate) stamp: Option<SettingStamp>,
     /// The value of a `Warning` header.
     pub(crate) warning: Option<&'static str>,
+    /// The schema that the answer gives to its client.
+    pub(crate) fetch: Option<Fetch>,
 }
 
 impl Answered {
     pub(crate) fn with(body: impl Into<Bytes>) -> Self {
-        Self { body: body.into(), next: None, state: None, stamp: None, warning: None }
+        Self { body: body.into(), next: None, state: None, stamp: None, warning: None, fetch: None }
+    }
+
+    /// The same answer as a use of a schema.
+    pub(crate) fn using(self, schema: FetchedSchema, kind: FetchKind) -> Self {
+        Self { fetch: Some(Fetch { schema, kind }), ..self }
+    }
+
+    /// The same answer as the use of an id by a client that has asked for it by subject.
+    pub(crate) fn using_id(self, context: &ContextName, id: SchemaId) -> Self {
+        self.using(FetchedSchema::Id(context.clone(), id), FetchKind::Write)
     }
 
     /// The same answer with an `ETag` that a conditional write can name.

@@ -121,6 +121,7 @@ impl HttpService {
         };
         watch.routed(kept.route.about.id, kept.route.pattern, &kept.params);
         watch.called_by(caller.as_ref());
+        self.note_fetch(&kept.reply, caller.as_ref(), parts);
         let reply = kept.reply.clone();
         let reply = if let Some(media_type) = media_type { reply.media_type(media_type) } else { reply };
         Some(watch.end(reply.finish(parts, &shared.options)))
@@ -148,6 +149,7 @@ impl HttpService {
             let media_type = super::media_type_for(route, parts, body)?;
             if Box::pin(registry.store().confirm(&kept.grounds, !route.writes)).await.map_err(RegistryError::from)? {
                 kept.replay.count();
+                self.note_fetch(&kept.reply, caller.as_ref(), parts);
                 return Ok(kept.reply.clone().media_type(media_type));
             }
             answers.remove(&question);

@@ -9,6 +9,7 @@ pub(crate) mod route;
 pub(crate) mod router;
 pub(crate) mod rule;
 mod time_limit;
+mod usage;
 pub(crate) mod web_ui;
 
 use crate::gate::{Caller, Gate, sealing};
@@ -73,6 +74,7 @@ impl HttpService {
         let KeptOptions { staleness, dropped, .. } = options.kept;
         let registry =
             registry.with_store(|store| if kept.is_some() { store.keeping_answers(staleness, dropped) } else { store });
+        let fetches = options.records_usage.then(usage::FetchNotes::new);
         Self {
             shared: Arc::new(Shared {
                 registry,
@@ -82,6 +84,7 @@ impl HttpService {
                 gate,
                 kept,
                 readiness: Readiness::default(),
+                fetches,
             }),
         }
     }
@@ -121,6 +124,11 @@ impl HttpService {
     /// As [`HttpService::answer`], with another limit of time for calls of the table. Computing has limits of its own.
     pub async fn answer_in_time(&self, request: Request<Bytes>, limit: TimeLimit) -> Response<Bytes> {
         self.answer_watched(request, &Deadline::new(limit)).await
+    }
+
+    /// The registry behind the routes, for work beside requests.
+    pub fn registry(&self) -> &Registry {
+        &self.shared.registry
     }
 
     fn deadline(&self) -> Deadline {
@@ -319,19 +327,22 @@ impl HttpService {
             answer => answer,
         };
         let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
-        let Answered { body, next, state, stamp, warning } = answer?;
+        let Answered { body, next, state, stamp, warning, fetch } = answer?;
         // It has parsed before. The handler has seen it with the context of the path put in.
         let sent =
             || Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default().only(|name| route.takes(name));
         let link = next.map(|next| cursor::link(sent(), sealing(caller.as_ref()), next)).transpose()?;
-        Ok(Reply::success(route.about.success.status, media_type, body)
+        let reply = Reply::success(route.about.success.status, media_type, body)
             .max_age(max_age)
             .link(link)
             .state(state)
             .stamp(stamp)
             .warning(warning)
             .secret(route.is_secret)
-            .unkept(route.is_unkept))
+            .unkept(route.is_unkept)
+            .fetched(fetch);
+        self.note_fetch(&reply, caller.as_ref(), parts);
+        Ok(reply)
     }
 
     /// The input of the handler.

@@ -19,6 +19,7 @@ pub enum Access {
 
 /// Options of the HTTP layer, fixed for the life of a process.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "independent settings")]
 pub struct HttpOptions {
     /// The settings that have no field here. One has a field only if it is read often, or if tests set it.
     pub values: Values,
@@ -28,6 +29,8 @@ pub struct HttpOptions {
     pub gate: GateOptions,
     /// The record of changes.
     pub audit: AuditOptions,
+    /// Whether the last fetches of schemas are recorded.
+    pub records_usage: bool,
     /// The log of requests, and traces.
     pub telemetry: Telemetry,
     /// The answers that are kept.
@@ -105,6 +108,7 @@ impl HttpOptions {
             access: Access::All,
             gate: GateOptions::new(values),
             audit: AuditOptions::new(values),
+            records_usage: values.get(&declared::REGISTRAR_USAGE),
             telemetry: Telemetry::default(),
             kept: KeptOptions::default(),
             replica: values.get(&declared::REGISTRAR_REPLICA),

@@ -38,7 +38,10 @@ impl Rule {
 
     pub(crate) fn check(self, call: &Call) -> Result<(), Failure> {
         if call.caller.is_none() {
-            let administers = self.action().is_some_and(|action| action.role() == Role::Administrator);
+            // An exporter reaches only the operator's destinations, and reveals nothing that an open registry hides.
+            let is_about_access =
+                |action: Action| action.role() == Role::Administrator && action != Action::ManageExporters;
+            let administers = self.action().is_some_and(is_about_access);
             return if administers { Err(Failure::Open) } else { Ok(()) };
         }
         let registry = call.registry();

@@ -145,6 +145,7 @@ fn navigation(page: &Page<'_>) -> Markup {
     let context = page.fields.context();
     let reads_ids = page.may(Action::ReadById, Resource::Context(&context));
     let scope = Subject::new(context, "");
+    let has_destinations = !page.visit.settings().exporter_destinations.is_empty();
     let entries = [
         (PageName::Subjects, "Subjects", true),
         (PageName::Check, "Check", true),
@@ -153,6 +154,7 @@ fn navigation(page: &Page<'_>) -> Markup {
         (PageName::Contexts, "Contexts", true),
         (PageName::Settings, "Settings", page.may(Action::ReadConfig, Resource::of_scope(&scope))),
         (PageName::Webhooks, "Webhooks", page.may(Action::ReadAudit, Resource::Registry)),
+        (PageName::Exporters, "Exporters", has_destinations && page.may(Action::ManageExporters, Resource::Registry)),
         (PageName::Statistics, "Statistics", page.may(Action::ReadAudit, Resource::Registry)),
         (PageName::Audit, "Audit", page.standing.as_ref().is_some_and(Standing::may_audit)),
         (PageName::Api, "API", page.may(Action::ReadServer, Resource::Registry)),

@@ -80,8 +80,8 @@ pub(crate) fn part(shown: Result<Markup, PageError>) -> Result<Markup, PageError
 /// A word with the colour of its meaning.
 pub(crate) fn badge(word: &str) -> Markup {
     let tone = match word {
-        "live" | "active" | "compatible" | "passed" | "added" => "good",
-        "deprecated" | "retrying" | "undecided" | "changed" | "warning" | "WARN" | "IMPORT" | "READONLY"
+        "live" | "active" | "compatible" | "passed" | "added" | "RUNNING" => "good",
+        "deprecated" | "retrying" | "undecided" | "changed" | "warning" | "WARN" | "PAUSED" | "IMPORT" | "READONLY"
         | "READONLY_OVERRIDE" => "warn",
         "deleted" | "stopped" | "disabled" | "incompatible" | "failed" | "removed" | "ERROR" | "unauthorized" => "bad",
         _ => "plain",

@@ -23,6 +23,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
         page.demand(Action::DeletePermanently, subject)?;
     }
     let (title, back) = (if is_permanent { "Delete permanently" } else { "Soft-delete" }, page.to_subject(subject));
+    let recent_use = super::usage::warning(page, subject, version).await?;
     let form = html! {
         (hidden("subject", subject))
         @if let Some(version) = version { (hidden("version", &version)) }
@@ -58,6 +59,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
                     "You can restore what is soft-deleted, or then delete it permanently."
                 }
             }
+            (recent_use)
             (post(page, PageName::Delete, &form))
         }
     }))

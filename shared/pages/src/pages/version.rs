@@ -32,11 +32,13 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let (subject, number, chosen) = (&stored.subject, stored.version, page.fields.text("view"));
     page.visit.admit(stored.content.schema.len()).await;
     let view = part(view(page, &stored, chosen).await)?;
+    let last_fetch = part(super::usage::last_fetch(page, subject, number).await)?;
     let is_chosen = |name| name == chosen || (name == VIEWS[0].0 && VIEWS.iter().all(|(other, _)| *other != chosen));
     Ok(page.show(
         &subject.to_string(),
         &html! {
             (facts(page, &summary, &stored))
+            (last_fetch)
             (actions(page, &summary, &stored))
             nav.tabs aria-label="Views" {
                 @for (name, label) in VIEWS {

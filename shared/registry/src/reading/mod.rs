@@ -14,6 +14,7 @@ mod render;
 mod schema_by_id;
 mod search;
 mod subjects;
+mod usage;
 mod version;
 mod versions;
 mod versions_of_id;
@@ -21,4 +22,5 @@ mod whole_schema;
 
 pub(crate) use contents::{AT_A_TIME, no_content};
 pub use search::{FoundVersion, SearchQuery};
+pub use usage::UsedVersion;
 pub use whole_schema::{SchemaAddress, WholeSchema};

@@ -103,11 +103,11 @@ impl Registry {
         })
     }
 
-    /// The text of a schema by its id, in one round trip.
-    pub async fn text_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<String, RegistryError> {
+    /// The text of a schema by its id, and the context that it was found in, in one round trip.
+    pub async fn text_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<(String, ContextName), RegistryError> {
         let Found { scope, mut schema, .. } = self.find_by_number(id, query).await?;
         self.render(scope.context(), &mut schema.content, &query.format).await?;
-        Ok(schema.content.text)
+        Ok((schema.content.text, scope.context().clone()))
     }
 
     pub(super) async fn find_by_number(&self, id: SchemaId, query: &IdQuery) -> Result<Found, RegistryError> {

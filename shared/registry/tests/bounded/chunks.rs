@@ -58,7 +58,7 @@ async fn an_eventual_read_counts_only_with_the_exact_hash(table: TestTable) {
         let store = Store::new(Arc::new(Replica { table: at.faults.table(), eventual }), instant_runtime(2));
         at.faults.reset();
         let text = Registry::new(store, Settings::default()).text_by_id(wanted.id, &IdQuery::default()).await.unwrap();
-        assert!(text == wanted.content.text);
+        assert!(text.0 == wanted.content.text);
         assert_eq!(at.faults.reset().len(), 2 + strong_reads);
     }
 }

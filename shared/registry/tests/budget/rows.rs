@@ -56,7 +56,7 @@ async fn reads(table: TestTable) -> Vec<Row> {
     let found = bench.row("GET schema by id", budget(2, 4.0, 0.0), found).await.unwrap();
     assert_eq!((found.content.text, found.deleted), (text(0), Some(false)));
     let found = bench.row("GET schema text by id", reading, registry.text_by_id(first.id, &query)).await.unwrap();
-    assert_eq!(found, text(0));
+    assert_eq!(found.0, text(0));
     let (name, options) = (subject("s"), VersionOptions::default());
     let latest = registry.version(&name, VersionSpec::Latest, &options);
     let latest = bench.row("GET latest", reading, latest).await.unwrap();

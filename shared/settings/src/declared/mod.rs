@@ -4,6 +4,7 @@ mod access;
 mod changes;
 mod commands;
 mod data;
+mod exporters;
 mod functions;
 mod limits;
 mod listener;
@@ -17,6 +18,7 @@ pub use access::*;
 pub use changes::*;
 pub use commands::*;
 pub use data::*;
+pub use exporters::*;
 pub use functions::*;
 pub use limits::*;
 pub use listener::*;
@@ -37,6 +39,7 @@ pub static GROUPS: &[&Group] = &[
     &responses::GROUP,
     &web_ui::GROUP,
     &changes::GROUP,
+    &exporters::GROUP,
     &limits::GROUP,
     &pagination::GROUP,
     &monitoring::GROUP,

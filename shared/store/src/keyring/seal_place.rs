@@ -13,6 +13,8 @@ pub(crate) enum SealPlace<'a> {
     Subject(&'a Subject),
     /// The configuration of a scope: its own, or that of `.__GLOBAL` beside it.
     Scope(&'a Scope, Part),
+    /// The exporter of this name.
+    Exporter(&'a str),
 }
 
 /// One of the two levels in one settings item.
@@ -44,6 +46,7 @@ impl Slot<'_> {
                 ["content", &hash, ""]
             }
             SealPlace::Subject(subject) => ["subject", subject.context().as_str(), subject.name()],
+            SealPlace::Exporter(name) => ["exporter", name, ""],
             SealPlace::Scope(Scope::Shared, Part::Own) => ["top", "", ""],
             SealPlace::Scope(Scope::Shared, Part::Global) => ["global", "", ""],
             SealPlace::Scope(Scope::Context(context), _) => ["context", context.as_str(), ""],

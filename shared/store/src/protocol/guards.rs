@@ -54,7 +54,7 @@ pub enum PlanName {
     RemoveKek,
     /// Any change of the versions of a DEK.
     SetDeks,
-    /// A new, rotated or revoked key.
+    /// A new, rotated or revoked key, or any change of an exporter.
     SetKey,
     /// Grants and own policies.
     SetPolicy,

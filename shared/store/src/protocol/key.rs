@@ -12,7 +12,9 @@ use crate::audit::key::{event_sk, events_copied_pk, events_pk};
 use crate::census::key::{BASE_SK, census_pk, census_sk};
 use crate::contexts::key::CONTEXTS_PK;
 use crate::drafts::key::{DRAFTS, draft_sk};
+use crate::exporters::key::{EXPORTERS_PK, exporter_sk, marks_pk, marks_prefix, progress_sk};
 use crate::feed::key::{FEED_PK, LOG_PK, Lane, letters_pk, position_sk, progress_pk};
+use crate::fetches::{FETCHES_PK, FetchKind, FetchedSchema, fetches_pk};
 use crate::kept::epochs::answer_epoch_pk;
 use crate::key_registry::key::{KEKS_PK, dek_sk, deks_pk};
 use crate::references::intent::IntentId;
@@ -121,6 +123,16 @@ pub enum Key {
     KeyCopy(KeyId, u8),
     /// The day of its last use.
     KeyUse(KeyId),
+    /// An exporter, by its name.
+    Exporter(String),
+    /// How far it has come, by its instance.
+    ExporterProgress(u64),
+    /// A part of what it has written of a subject.
+    ExportMarks(u64, Subject, u32),
+    /// The day on which a principal has last fetched a schema.
+    Fetch(FetchedSchema, FetchKind, String),
+    /// The day on which the record of fetches has begun.
+    FetchesSince,
     Policy,
     /// One copy of the policy's epoch.
     Epoch(u8),
@@ -195,6 +207,10 @@ impl Key {
             Self::ListedKey(_) => KEYS_PK.to_owned(),
             Self::KeyCopy(id, copy) => key_copy_pk(*id, *copy),
             Self::KeyUse(_) => KEY_USES_PK.to_owned(),
+            Self::Exporter(_) | Self::ExporterProgress(_) => EXPORTERS_PK.to_owned(),
+            Self::ExportMarks(instance, ..) => marks_pk(*instance),
+            Self::Fetch(schema, ..) => fetches_pk(schema),
+            Self::FetchesSince => FETCHES_PK.to_owned(),
             Self::Policy => POLICY_PK.to_owned(),
             Self::Epoch(copy) => epoch_pk(*copy),
             Self::AnswerEpoch(shard) => answer_epoch_pk(*shard),
@@ -249,6 +265,10 @@ impl Key {
             Self::Kek(name) => name.to_string(),
             Self::Dek(name) => dek_sk(name),
             Self::ListedKey(id) | Self::KeyUse(id) => id.to_string(),
+            Self::Exporter(name) => exporter_sk(name),
+            Self::ExporterProgress(instance) => progress_sk(*instance),
+            Self::ExportMarks(_, subject, part) => numbered(&marks_prefix(subject), *part),
+            Self::Fetch(_, kind, principal) => format!("{}#{principal}", kind.name()),
             Self::Event(_, id) | Self::EventByTime(id) => event_sk(*id),
             Self::Outbox(lane, turn) => lane.outbox_sk(*turn),
             Self::Logged(position) | Self::DeadLetter(_, position) => position_sk(*position),
@@ -256,6 +276,7 @@ impl Key {
             Self::Census(counter) => census_sk(*counter),
             Self::CensusBase => BASE_SK.to_owned(),
             Self::KeyCopy(..)
+            | Self::FetchesSince
             | Self::Policy
             | Self::Epoch(_)
             | Self::AnswerEpoch(_)

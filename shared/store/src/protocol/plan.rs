@@ -117,7 +117,7 @@ pub enum GuardName {
     KekUnused,
     /// The versions of a DEK are as they were read.
     DekSeen,
-    /// A key is as it was read.
+    /// A key or an exporter is as it was read.
     KeyRevision,
     /// The policy is as it was read.
     PolicyEpoch,

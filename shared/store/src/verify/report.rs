@@ -166,11 +166,21 @@ impl Invariants<'_> {
         check_content_rules(found, report);
         for key in found.keys().filter(|key| !report.expected.contains(key) && !allowed.contains(*key)) {
             // Hints may exist before and after they are true.
-            if !is_namespace(key) && hinted_subject(key).is_none() && !is_note(key) && !is_of_feed(key) {
+            if !is_namespace(key)
+                && hinted_subject(key).is_none()
+                && !is_note(key)
+                && !is_of_feed(key)
+                && !stands_alone(key)
+            {
                 report.violations.push(format!("left over: {key:?}"));
             }
         }
     }
+}
+
+/// No other item depends on those of exporters and of fetches.
+fn stands_alone((pk, _): &Address) -> bool {
+    crate::exporters::key::is_of_exporters(pk) || crate::fetches::is_of_fetches(pk)
 }
 
 fn is_namespace((pk, sk): &Address) -> bool {

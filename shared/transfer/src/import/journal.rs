@@ -87,6 +87,16 @@ impl Journal {
         self.expected.entry(name).or_insert_with(|| [None].into()).insert(value);
     }
 
+    /// Returns the checksums of the values that a version or setting may have.
+    pub(super) fn checksums(&self, Mark(name, _): &Mark) -> BTreeSet<String> {
+        self.expected.get(name).into_iter().flatten().flatten().cloned().collect()
+    }
+
+    /// Takes back what [`Journal::checksums`] has returned.
+    pub(super) fn restore(&mut self, Mark(name, _): Mark, checksums: &BTreeSet<String>) {
+        self.expected.insert(name, checksums.iter().cloned().map(Some).collect());
+    }
+
     /// Notes the value that source and target agree on.
     pub(super) fn settle(&mut self, Mark(name, value): Mark) {
         self.expected.insert(name, [value].into());

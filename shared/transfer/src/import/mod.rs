@@ -1,6 +1,7 @@
 //! The copy of a source into a registry, with the same ids: `docs/guides/migrate.md`.
 
 mod entry_plan;
+mod following;
 mod id_table;
 mod journal;
 mod mapping;
@@ -11,12 +12,14 @@ mod reservation;
 mod selection;
 mod session;
 mod skip_list;
+mod some_subjects;
 mod source;
 mod texts;
 mod writer;
 
 pub use mapping::Mapping;
 pub use report::{Comparison, Count};
+pub use some_subjects::{MarkStore, Marks, SubjectCopy};
 pub use source::{Origin, Source};
 
 use crate::{Api, Finding, Note};
@@ -157,10 +160,12 @@ async fn watch(
     drop(first);
     note("following the source; stop its writers, then press Ctrl-C");
     while tokio::time::timeout(pause, stop()).await.is_err() {
-        match follow(session, note, false).await {
+        let round =
+            async { if session.is_at_rest().await? { Ok(()) } else { follow(session, note, false).await.map(drop) } };
+        match Box::pin(round).await {
             Err(failure) if failure.exit == Exit::Usage => return Err(failure),
             Err(failure) => note(&format!("this round failed: {failure}")),
-            Ok(_) => {}
+            Ok(()) => {}
         }
     }
     tokio::select! {

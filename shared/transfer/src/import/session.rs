@@ -1,6 +1,7 @@
 //! The steps of an import: read and plan, write, finish. A watch repeats the first two.
 
 use super::entry_plan::EntryPlan;
+use super::following::Following;
 use super::journal::{Journal, JournalFile};
 use super::preflight::{ImportPlan, Preflight};
 use super::report::Comparison;
@@ -39,6 +40,7 @@ pub(super) struct Session<'a> {
     written: usize,
     /// What the target has refused in the last round.
     refused: Vec<Finding>,
+    following: Following,
 }
 
 impl<'a> Session<'a> {
@@ -50,7 +52,18 @@ impl<'a> Session<'a> {
         journal: Journal,
     ) -> Self {
         let scopes = journal.held().into_iter().collect();
-        Self { options, api, source, file, journal, scopes, said: BTreeSet::new(), written: 0, refused: Vec::new() }
+        Self {
+            options,
+            api,
+            source,
+            file,
+            journal,
+            scopes,
+            said: BTreeSet::new(),
+            written: 0,
+            refused: Vec::new(),
+            following: Following::default(),
+        }
     }
 
     /// Returns how many subjects wait for their old mode.
@@ -58,8 +71,14 @@ impl<'a> Session<'a> {
         self.journal.held().len()
     }
 
+    /// Returns whether the feed of the source shows that a round would have nothing to do.
+    pub(super) async fn is_at_rest(&mut self) -> Result<bool, Failure> {
+        let Some(api) = self.source.api() else { return Ok(false) };
+        self.following.catch_up(api, &self.options.mapping).await
+    }
+
     pub(super) async fn read(&mut self, with_entries: bool) -> Result<Round, Failure> {
-        let wanted = Box::pin(self.source.read(self.options, with_entries)).await?;
+        let wanted = Box::pin(self.source.read(self.options, with_entries, &mut self.following)).await?;
         self.say_once(wanted.inventory.notes.iter().cloned());
         self.scopes.extend(wanted.inventory.scopes());
         let mut round =
@@ -80,7 +99,10 @@ impl<'a> Session<'a> {
     }
 
     async fn plan(&mut self, Round { wanted, target, plan, entries }: &mut Round) -> Result<(), Failure> {
-        *target = self.read_target(&wanted.inventory).await?;
+        *target = match self.following.target(&self.api).await? {
+            Some(kept) => kept,
+            None => self.read_target(&wanted.inventory).await?,
+        };
         if target.catalog.is_none() {
             wanted.give_up_verbatim_texts();
         }
@@ -102,6 +124,7 @@ impl<'a> Session<'a> {
         *entries = EntryPlan::new(source, target, follows);
         plan.conflicts.append(&mut entries.conflicts);
         plan.conflicts.sort();
+        self.following.keep_target(source, target, plan);
         Ok(())
     }
 

@@ -1,5 +1,6 @@
 //! The source of an import, read and put into the form that the target stores.
 
+use super::following::Following;
 use super::texts::{self, Texts};
 use super::{ImportOptions, selection};
 use crate::api::Api;
@@ -119,12 +120,22 @@ impl Source {
         }
     }
 
+    pub(super) fn api(&self) -> Option<&Api> {
+        if let Kind::Server(api, _) = &self.origin.0 { Some(api) } else { None }
+    }
+
     /// A watch reads KEKs, DEKs, drafts and rules only in its first and last round, `with_entries`.
-    pub(super) async fn read(&mut self, options: &ImportOptions, with_entries: bool) -> Result<Wanted, Failure> {
+    pub(super) async fn read(
+        &mut self,
+        options: &ImportOptions,
+        with_entries: bool,
+        following: &mut Following,
+    ) -> Result<Wanted, Failure> {
         let ImportOptions { mapping, complete, only, .. } = options;
         let (mut inventory, uuids, author) = match &mut self.origin.0 {
             Kind::Server(api, also) => {
-                let inventory = Box::pin(read_server(api, also, options, with_entries)).await?;
+                let whole = Box::pin(read_server(api, also, options, with_entries));
+                let inventory = following.source(api, options, with_entries, whole).await?;
                 // A list that changes between its pages can miss a subject, which a watch must not take for a delete.
                 also.extend(inventory.scopes());
                 (inventory, None, Author::Registry)

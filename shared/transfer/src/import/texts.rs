@@ -29,7 +29,7 @@ impl Texts {
         faults
     }
 
-    fn settle_version(self, inventory: &mut Inventory, key: &VersionKey) -> Result<(), Finding> {
+    pub(super) fn settle_version(self, inventory: &mut Inventory, key: &VersionKey) -> Result<(), Finding> {
         let schema = parsed(inventory, key)?;
         let Some(version) = inventory.versions.get_mut(key) else { return Ok(()) };
         if *schema.text() != *version.content.schema {

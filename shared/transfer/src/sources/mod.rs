@@ -5,6 +5,7 @@ pub(crate) mod catalog;
 mod dump_lines;
 pub(crate) mod folder;
 pub(crate) mod glue;
+pub(crate) mod one_subject;
 pub(crate) mod server;
 pub(crate) mod server_entries;
 pub(crate) mod signature;

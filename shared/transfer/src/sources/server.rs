@@ -141,6 +141,17 @@ struct Part {
     note: Option<String>,
 }
 
+/// Reads one subject, of which `listed` has what `GET /schemas` shows.
+pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &Inventory) -> Result<Inventory, Failure> {
+    let known = Known { subjects: &BTreeSet::new(), listed, has_guids: has_guids(listed), catalog: None };
+    let Part { settings, versions, .. } = read_scope(api, subject, &known).await?;
+    Ok(Inventory {
+        settings: settings.into_iter().collect(),
+        versions: versions.into_iter().collect(),
+        ..Inventory::default()
+    })
+}
+
 async fn read_scope(api: &Api, scope: &Subject, known: &Known<'_>) -> Result<Part, Failure> {
     let mut part = Inventory::default();
     let may_have_settings = scope.is_context() || known.catalog.is_none_or(|all| all.configured.contains(scope));

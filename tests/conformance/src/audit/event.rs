@@ -66,6 +66,11 @@ impl Event {
             | ("contextDescribed" | "contextDeleted", Change::Context)
             | ("kekCreated" | "kekChanged" | "kekDeleted" | "kekDeletedPermanently" | "kekUndeleted", Change::Kek)
             | ("dekCreated" | "dekRewrapped" | "dekDeleted" | "dekDeletedPermanently" | "dekUndeleted", Change::Deks)
+            | (
+                "exporterCreated" | "exporterChanged" | "exporterDeleted" | "exporterPaused" | "exporterResumed"
+                | "exporterReset",
+                Change::Exporter,
+            )
             | ("feedSwitchedOn" | "feedSwitchedOff", Change::Feed)
             | ("keyCreated" | "keyRotated" | "keyRevoked" | "keyRestored", Change::Keys)
             | ("policyChanged", Change::Policy) => true,

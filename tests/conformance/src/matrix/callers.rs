@@ -27,6 +27,8 @@ pub(super) fn open(entry: &dyn EntryPoint, columns: &[Column]) -> Result<(Box<dy
     };
     environment.insert("REGISTRAR_CODECS".to_owned(), "true".to_owned());
     environment.insert("REGISTRAR_LOCAL_KMS_SECRET".to_owned(), "only for tests".to_owned());
+    environment.insert("REGISTRAR_EXPORTER_DESTINATIONS".to_owned(), "http://127.0.0.1:0".to_owned());
+    environment.insert("REGISTRAR_USAGE".to_owned(), "true".to_owned());
     let mut session = entry.open(&environment)?;
     let mut credentials = |name: &str, roles: &[String]| {
         if prefix.is_some() { Ok(name.to_owned()) } else { create_key(&mut *session, name, roles) }

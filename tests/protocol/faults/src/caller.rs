@@ -29,7 +29,8 @@ pub enum Caller {
 impl Caller {
     /// Returns the default options with the codecs, closed unless the caller is anonymous.
     pub fn options(self) -> HttpOptions {
-        let mut options = HttpOptions { codecs: registrar_http_codecs::ON, ..HttpOptions::default() };
+        let mut options =
+            HttpOptions { codecs: registrar_http_codecs::ON, records_usage: true, ..HttpOptions::default() };
         options.gate.mode = (self != Self::Anonymous).then_some(AccessMode::Keys);
         options
     }

@@ -109,7 +109,7 @@ impl Contents {
             return None;
         }
         // Secrets are random. The revision tells how often they have changed.
-        if pk.starts_with("KEY") || pk.starts_with("POL") {
+        if pk.starts_with("KEY") || pk == "EXP" || pk.starts_with("POL") {
             return Some(without_secrets(&format!("{pk} {sk} {:?}", ["tag", "gr", "ce"].map(|name| item.get(name)))));
         }
         // The feed has random stamps, and the ids of events.

@@ -15,8 +15,9 @@ use crate::service::rule::Rule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{NotFound, SchemaNotFound, SchemaTooLarge};
-use registrar_model::{Guid, Lifecycle, SchemaId, SubjectPrefix};
+use registrar_model::{Guid, Lifecycle, SchemaId, Subject, SubjectPrefix};
 use registrar_registry::{IdQuery, ListedLifecycle, RegistryError, SchemasQuery, SubjectAssociations};
+use registrar_store::{FetchKind, FetchedSchema};
 
 const GROUP: &str = "Schemas";
 const DELETED_TOO: &str = "Soft-deleted schemas are found as well.";
@@ -119,8 +120,11 @@ pub(crate) static BY_ID: Route = Route::get(
 async fn by_id(call: Call) -> Answer {
     let find_tags = call.query.all(&FIND_TAGS).map(str::to_owned).collect();
     let query = IdQuery { find_tags, ..id_query(&call) };
-    let found = call.registry().schema_by_id(schema_id(&call)?, &query).await?;
-    let answer = json(&show_by_id(&found))?;
+    let id = schema_id(&call)?;
+    let found = call.registry().schema_by_id(id, &query).await?;
+    let asked = || Subject::parse(query.subject.as_deref().unwrap_or_default()).context().clone();
+    let context = found.subject.as_ref().map_or_else(asked, |subject| subject.context().clone());
+    let answer = json(&show_by_id(&found))?.using(FetchedSchema::Id(context, id), FetchKind::Read);
     Ok(if let Some(version) = found.version { answer.about(version, found.state) } else { answer })
 }
 
@@ -159,7 +163,9 @@ pub(crate) static TEXT_BY_ID: Route = Route::get(
 .may_age();
 
 async fn text_by_id(call: Call) -> Answer {
-    Ok(Answered::with(call.registry().text_by_id(schema_id(&call)?, &id_query(&call)).await?))
+    let id = schema_id(&call)?;
+    let (text, context) = call.registry().text_by_id(id, &id_query(&call)).await?;
+    Ok(Answered::with(text).using(FetchedSchema::Id(context, id), FetchKind::Read))
 }
 
 pub(crate) static SUBJECTS: Route = Route::get(
@@ -229,7 +235,7 @@ async fn by_guid(call: Call) -> Answer {
     let text = call.param("guid");
     let guid = Guid::parse(text).ok_or_else(|| RegistryError::SchemaIdNotFound(text.to_owned()))?;
     let found = call.registry().schema_by_guid(guid, &call.query.text(&FORMAT)).await?;
-    json(&show_by_id(&found))
+    Ok(json(&show_by_id(&found))?.using(FetchedSchema::Guid(guid), FetchKind::Read))
 }
 
 pub(crate) static IDS: Route = Route::get(

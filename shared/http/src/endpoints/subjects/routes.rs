@@ -73,7 +73,7 @@ async fn lookup(call: Call) -> Answer {
         format: call.query.text(&FORMAT),
     };
     let found = Box::pin(call.registry().lookup(&call.subject(), request, &options)).await?;
-    Ok(json(&show_version(&found))?.about(found.version, found.state))
+    Ok(json(&show_version(&found))?.about(found.version, found.state).using_id(found.subject.context(), found.id))
 }
 
 pub(crate) static DELETE: Route = Route::delete(
@@ -124,5 +124,5 @@ async fn with_metadata(call: Call) -> Answer {
         ..VersionOptions::default()
     };
     let found = call.registry().latest_with_metadata(&call.subject(), &properties, &options).await?;
-    Ok(json(&show_version(&found))?.about(found.version, found.state))
+    Ok(json(&show_version(&found))?.about(found.version, found.state).using_id(found.subject.context(), found.id))
 }

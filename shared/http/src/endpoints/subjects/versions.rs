@@ -91,7 +91,9 @@ async fn register(call: Call) -> Answer {
         ..RegisterOptions::default()
     };
     let registered = call.registry().register(&call.subject(), request, &options).await?;
-    Ok(json(&show_registered(&registered))?.about(registered.version, registered.state))
+    Ok(json(&show_registered(&registered))?
+        .about(registered.version, registered.state)
+        .using_id(call.subject().context(), registered.id))
 }
 
 pub(crate) static GET: Route = Route::get(
@@ -117,7 +119,7 @@ async fn get(call: Call) -> Answer {
     let found = call.registry().version(&call.subject(), call.version()?, &options).await?;
     let mut shown = show_version(&found);
     shown.created_by = found.created_by.as_deref().filter(|_| call.query.flag(&CREATED_BY)).map(Into::into);
-    Ok(json(&shown)?.about(found.version, found.state))
+    Ok(json(&shown)?.about(found.version, found.state).using_id(found.subject.context(), found.id))
 }
 
 fn options(call: &Call) -> VersionOptions {
@@ -148,7 +150,7 @@ pub(crate) static TEXT: Route = Route::get(
 
 async fn text(call: Call) -> Answer {
     let found = call.registry().version(&call.subject(), call.version()?, &options(&call)).await?;
-    Ok(Answered::with(found.content.text).about(found.version, found.state))
+    Ok(Answered::with(found.content.text).about(found.version, found.state).using_id(found.subject.context(), found.id))
 }
 
 pub(crate) static REFERENCED_BY: Route = Route::get(

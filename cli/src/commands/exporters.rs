@@ -1,0 +1,195 @@
+//! `registrar exporters`: the routes below `/exporters`.
+
+use crate::client::ServerFlags;
+use crate::failure::Failure;
+use crate::help::online;
+use crate::output::{Output, date_time, facts, plain, table};
+use clap::{Args, Subcommand};
+use registrar_client::{Call, RegistryClient, Transport, calls};
+use registrar_identity::read_secret_file;
+use serde_json::{Map, Value, json};
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar exporters create backup --to https://backup.example --context-type NONE"]))]
+pub(crate) struct Exporters {
+    #[command(subcommand)]
+    command: ExportersCommand,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+#[derive(Debug, Subcommand)]
+enum ExportersCommand {
+    /// List the exporters with their state and lag
+    #[command(after_help = online(&["registrar exporters list"]))]
+    List,
+    /// Create an exporter, which starts at once
+    #[command(after_help = online(&[
+        "registrar exporters create backup --to https://backup.example --subject 'orders-*' --config-file backup.properties"
+    ]))]
+    Create(Definition),
+    /// Show what an exporter copies, and where to
+    #[command(after_help = online(&["registrar exporters get backup"]))]
+    Get(Named),
+    /// Show the state of an exporter, and why it has paused
+    #[command(after_help = online(&["registrar exporters status backup"]))]
+    Status(Named),
+    /// Change a paused exporter; what is not given stays
+    #[command(after_help = online(&["registrar exporters update backup --subject ':*:'"]))]
+    Update(Definition),
+    /// Show the settings of an exporter, or change those of a paused one
+    #[command(after_help = online(&["registrar exporters config backup --config-file backup.properties"]))]
+    Config {
+        #[command(flatten)]
+        exporter: Named,
+        #[command(flatten)]
+        settings: Settings,
+    },
+    /// Pause an exporter
+    #[command(after_help = online(&["registrar exporters pause backup"]))]
+    Pause(Named),
+    /// Let a paused exporter go on
+    #[command(after_help = online(&["registrar exporters resume backup"]))]
+    Resume(Named),
+    /// Make a paused exporter compare everything again when it is resumed
+    #[command(after_help = online(&["registrar exporters reset backup"]))]
+    Reset(Named),
+    /// Delete an exporter; its copies stay
+    #[command(after_help = online(&["registrar exporters delete backup"]))]
+    Delete(Named),
+}
+
+#[derive(Debug, Args)]
+struct Named {
+    /// Name of the exporter
+    name: String,
+}
+
+#[derive(Debug, Args)]
+struct Definition {
+    /// Name of the exporter
+    name: String,
+    /// Subject, or prefix with a *; * is the default context, :*: all contexts; may be repeated [default: *]
+    #[arg(long = "subject", value_name = "PATTERN")]
+    subjects: Vec<String>,
+    /// Context at the destination: the cluster id of the source, that of --to-context, or the same [default: AUTO]
+    #[arg(long, value_name = "TYPE", value_parser = ["AUTO", "CUSTOM", "NONE"])]
+    context_type: Option<String>,
+    /// Context at the destination; implies --context-type CUSTOM
+    #[arg(long, value_name = "CONTEXT")]
+    to_context: Option<String>,
+    /// Name of a subject at the destination, such as 'eu.${subject}'
+    #[arg(long, value_name = "FORMAT")]
+    rename: Option<String>,
+    #[command(flatten)]
+    settings: Settings,
+}
+
+#[derive(Debug, Args)]
+struct Settings {
+    /// URL of the destination, as the server lists it in `REGISTRAR_EXPORTER_DESTINATIONS`
+    #[arg(long, value_name = "URL")]
+    to: Option<String>,
+    /// File with one NAME=VALUE on each line, such as basic.auth.user.info; only its owner may read it
+    #[arg(long, value_name = "FILE")]
+    config_file: Option<PathBuf>,
+}
+
+impl Exporters {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let (client, output) = (self.server.open().await?, self.server.output);
+        let change = async |call: Call<Value>, done: &str| {
+            let answer = client.call(call).await?;
+            output.show(&answer, &format!("exporter {} is {done}", plain(&answer["name"])))
+        };
+        match self.command {
+            ExportersCommand::List => list(&client, output).await,
+            ExportersCommand::Create(exporter) => {
+                change(calls::create_exporter(exporter.body(Map::new())?), "created").await
+            }
+            ExportersCommand::Get(Named { name }) => {
+                let exporter = client.call(calls::exporter(&name).whole()).await?.json;
+                let members = facts(&exporter, ["name", "subjects", "contextType", "context", "subjectRenameFormat"]);
+                output.show(&exporter, &format!("{members}\n\n{}", shown_settings(&exporter["config"])))
+            }
+            ExportersCommand::Status(Named { name }) => {
+                let status = client.call(calls::exporter_status(&name).whole()).await?.json;
+                output.show(&status, &facts(&status, ["name", "state", "offset", "lag", "trace"]))
+            }
+            ExportersCommand::Update(exporter) => {
+                // The request replaces all settings.
+                let stored = client.call(calls::exporter_config(&exporter.name).read_as()).await?;
+                change(calls::update_exporter(&exporter.name, exporter.body(stored)?), "changed").await
+            }
+            ExportersCommand::Config { exporter: Named { name }, settings } => {
+                let settings = settings.read()?;
+                if !settings.is_empty() {
+                    return change(calls::update_exporter_config(&name, settings.into()), "changed").await;
+                }
+                let config = client.call(calls::exporter_config(&name)).await?;
+                output.show(&config, &shown_settings(&config))
+            }
+            ExportersCommand::Pause(Named { name }) => change(calls::pause_exporter(&name), "paused").await,
+            ExportersCommand::Resume(Named { name }) => change(calls::resume_exporter(&name), "resumed").await,
+            ExportersCommand::Reset(Named { name }) => change(calls::reset_exporter(&name), "reset").await,
+            ExportersCommand::Delete(Named { name }) => {
+                client.call(calls::delete_exporter(&name)).await?;
+                output.show(&json!({ "name": name }), &format!("exporter {name} is deleted"))
+            }
+        }
+    }
+}
+
+impl Definition {
+    fn body(&self, mut config: Map<String, Value>) -> Result<Value, Failure> {
+        config.extend(self.settings.read()?);
+        let members = [
+            ("name", json!(self.name)),
+            ("subjects", json!(Some(&self.subjects).filter(|subjects| !subjects.is_empty()))),
+            ("contextType", json!(self.context_type.as_deref().or(self.to_context.as_ref().map(|_| "CUSTOM")))),
+            ("context", json!(self.to_context)),
+            ("subjectRenameFormat", json!(self.rename)),
+            ("config", config.into()),
+        ];
+        Ok(members.into_iter().filter(|(_, value)| !value.is_null()).collect())
+    }
+}
+
+impl Settings {
+    /// Secrets come only from the file, since every user of the machine can see arguments.
+    fn read(&self) -> Result<Map<String, Value>, Failure> {
+        let mut settings = Map::new();
+        if let Some(path) = &self.config_file {
+            let text =
+                String::from_utf8(read_secret_file(path)?).map_err(|_| format!("{} is not UTF-8", path.display()))?;
+            let lines =
+                text.lines().map(str::trim).zip(1..).filter(|(line, _)| !line.is_empty() && !line.starts_with('#'));
+            for (line, number) in lines {
+                let pair = line.split_once('=');
+                let (name, value) = pair.ok_or_else(|| format!("{}, line {number}: not NAME=VALUE", path.display()))?;
+                settings.insert(name.trim().to_owned(), value.trim().into());
+            }
+        }
+        settings.extend(self.to.clone().map(|url| ("schema.registry.url".to_owned(), url.into())));
+        Ok(settings)
+    }
+}
+
+fn shown_settings(config: &Value) -> String {
+    facts(config, config.as_object().into_iter().flat_map(|settings| settings.keys().map(String::as_str)))
+}
+
+async fn list(client: &RegistryClient, output: Output) -> Result<(), Failure> {
+    let mut rows = vec![["NAME", "STATE", "LAG", "LAST STEP", "TRACE"].map(String::from)];
+    let mut all = Vec::new();
+    for name in client.call(calls::exporters()).await? {
+        let status = client.call(calls::exporter_status(&name).read_as::<Value>()).await?;
+        let stepped = json!(
+            status["ts"].as_u64().filter(|time| *time > 0).and_then(|time| date_time(time.saturating_mul(1_000)))
+        );
+        rows.push([&status["name"], &status["state"], &status["lag"], &stepped, &status["trace"]].map(plain));
+        all.push(status);
+    }
+    output.show(&all.into(), &table(&rows))
+}

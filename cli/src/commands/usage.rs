@@ -1,0 +1,148 @@
+//! `registrar usage` and `registrar unused`, and the warning before a delete.
+
+use crate::client::ServerFlags;
+use crate::failure::{Exit, Failure};
+use crate::help::online;
+use crate::output::{date_time, note, plain, table};
+use crate::sources::SubjectName;
+use clap::Args;
+use futures_util::{StreamExt, TryStreamExt, stream};
+use registrar_api::{SubjectUsage, VersionUsage};
+use registrar_client::{RegistryClient, Transport, calls, whole_usage};
+use registrar_http::DAY_MILLIS;
+use serde_json::{Value, json};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+const SIDE_BY_SIDE: usize = 8;
+const WARNED_VERSIONS: usize = 5;
+const CAVEAT: &str =
+    "clients cache schemas and old records keep their ids, so a version without a fetch may still be in use";
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar usage orders-value"]))]
+pub(crate) struct Usage {
+    /// Name of the subject
+    subject: SubjectName,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+#[derive(Debug, Args)]
+#[command(after_help = online(&["registrar unused --days 90", "registrar unused --days 30 --prefix orders-"]))]
+pub(crate) struct Unused {
+    /// No fetch today or on this many days before; the record must be as old
+    #[arg(long, value_name = "N")]
+    days: u32,
+    /// Only subjects that start with this; :.team: is a context, :*: all contexts
+    #[arg(long, default_value = ":*:")]
+    prefix: String,
+    #[command(flatten)]
+    server: ServerFlags,
+}
+
+impl Usage {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let usage = whole_usage(&self.server.open().await?, &self.subject, None).await.map_err(explained)?;
+        let mut rows = vec![["VERSION", "ID", "STATE", "LAST FETCHED", "BY"].map(String::from)];
+        rows.extend(usage.versions.iter().map(|used| {
+            [json!(used.version), json!(used.id), state(used), day(used.last_day), json!(users(used))]
+                .each_ref()
+                .map(plain)
+        }));
+        self.server.output.show(&json!(usage), &table(&rows))?;
+        note(&format!("recorded since {}; {CAVEAT}", plain(&day(usage.since))));
+        Ok(())
+    }
+}
+
+impl Unused {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
+        let (client, from) = (self.server.open().await?, now().saturating_sub(u64::from(self.days) * DAY_MILLIS));
+        let subjects = client.list(calls::subjects().flag("deleted", true).with("subjectPrefix", &self.prefix)).await?;
+        let found = stream::iter(&subjects).map(|subject| self.of_subject(&client, subject, from));
+        let found: Vec<Value> = found.buffered(SIDE_BY_SIDE).try_concat().await?;
+        let mut rows = vec![["SUBJECT", "VERSION", "ID", "STATE", "LAST FETCHED"].map(String::from)];
+        rows.extend(found.iter().map(|one| {
+            [&one["subject"], &one["version"], &one["id"], &one["state"], &day(one["lastDay"].as_u64())].map(plain)
+        }));
+        self.server.output.show(&found.into(), &table(&rows))?;
+        note(CAVEAT);
+        Ok(())
+    }
+
+    /// A version that was written after `from` has had no time to be fetched, so it does not count.
+    async fn of_subject(&self, client: &RegistryClient, subject: &str, from: u64) -> Result<Vec<Value>, Failure> {
+        let usage = match whole_usage(client, &subject, None).await {
+            // It was deleted since the list was read.
+            Err(failure) if failure.exit == Exit::NotFound => return Ok(Vec::new()),
+            usage => usage.map_err(explained)?,
+        };
+        if usage.subject != subject {
+            note(&format!("{subject} is left out, because it is an alias"));
+            return Ok(Vec::new());
+        }
+        if usage.since.is_none_or(|since| since > from) {
+            let since =
+                usage.since.map_or("has not begun".into(), |since| format!("begins on {}", plain(&day(Some(since)))));
+            return Err(format!("the record of fetches {since}, so it cannot tell about {} days", self.days).into());
+        }
+        let mut unused = Vec::new();
+        let is_idle =
+            |used: &&VersionUsage<'_>| used.ts <= from && used.last_day.is_none_or(|day| day + DAY_MILLIS <= from);
+        for used in usage.versions.iter().filter(is_idle) {
+            let referrers = calls::referenced_by(subject, used.version).flag("deleted", true).with("limit", 1);
+            if client.call(referrers).await?.is_empty() {
+                let VersionUsage { version, id, last_day, .. } = used;
+                unused.push(json!({"subject": subject, "version": version, "id": id, "state": state(used), "lastDay": last_day}));
+            }
+        }
+        Ok(unused)
+    }
+}
+
+/// Warns of the recent fetches of what is about to be deleted. A registry that records none gives no warning.
+pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &SubjectName, version: Option<u32>) {
+    let usage = match whole_usage(client, subject, version).await {
+        Ok(usage) => usage,
+        Err(failure) if failure.exit == Exit::Unavailable => return note(&format!("recent use is unknown: {failure}")),
+        Err(_) => return,
+    };
+    let recent = usage.recently_fetched(now());
+    for used in recent.iter().take(WARNED_VERSIONS) {
+        let by = Some(users(used).join(", ")).filter(|users| !users.is_empty()).map(|users| format!(" by {users}"));
+        let (version, id, day) = (used.version, used.id, plain(&day(used.last_day)));
+        note(&format!("warning: version {version} (id {id}) was last fetched on {day}{}", by.unwrap_or_default()));
+    }
+    if recent.len() > WARNED_VERSIONS {
+        let (more, days) = (recent.len() - WARNED_VERSIONS, SubjectUsage::RECENT_DAYS);
+        note(&format!("warning: {more} more versions were fetched in the last {days} days"));
+    }
+}
+
+/// A registrar without the setting answers like a server without the route.
+fn explained(failure: Failure) -> Failure {
+    if failure.exit != Exit::NeedsRegistrar {
+        return failure;
+    }
+    failure
+        .exit
+        .because("the server records no usage; that needs a registrar with REGISTRAR_USAGE=true (on AWS, Usage)")
+}
+
+fn now() -> u64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis().try_into().unwrap_or(u64::MAX)
+}
+
+fn day(millis: Option<u64>) -> Value {
+    json!(millis.and_then(date_time).as_ref().and_then(|time| time.split('T').next()))
+}
+
+fn state(used: &VersionUsage<'_>) -> Value {
+    if used.deleted { json!("DELETED") } else { json!(used.state) }
+}
+
+/// Returns those who have fetched it on its last day.
+fn users(used: &VersionUsage<'_>) -> Vec<String> {
+    let last = used.users.iter().flatten().filter(|user| Some(user.last_day) == used.last_day);
+    last.map(|user| format!("{} ({})", user.principal, user.kind)).collect()
+}

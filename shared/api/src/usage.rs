@@ -1,0 +1,69 @@
+//! When the versions of a subject were last fetched.
+
+use crate::Text;
+use serde::{Deserialize, Serialize};
+
+/// A request with this header is no use of the schema that it fetches.
+pub const UNCOUNTED_HEADER: &str = "x-registrar-uncounted";
+
+/// The last fetches of the versions of a subject. Days are the milliseconds since 1970 of their beginning in UTC.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+pub struct SubjectUsage<'a> {
+    /// The subject, with its context unless that is the default one.
+    pub subject: Text<'a>,
+    /// The day on which the record has begun; absent if it has not.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since: Option<u64>,
+    /// The versions, soft-deleted ones too, by number.
+    pub versions: Vec<VersionUsage<'a>>,
+}
+
+impl<'a> SubjectUsage<'a> {
+    /// A delete warns of the fetches of so many days.
+    pub const RECENT_DAYS: u64 = 30;
+
+    /// The versions that were fetched within [`Self::RECENT_DAYS`] before a time in milliseconds, the last fetched first.
+    pub fn recently_fetched(&self, now: u64) -> Vec<&VersionUsage<'a>> {
+        let from = now.saturating_sub((Self::RECENT_DAYS + 1) * 86_400_000);
+        let mut recent: Vec<_> = self.versions.iter().filter(|version| version.last_day > Some(from)).collect();
+        recent.sort_by_key(|version| std::cmp::Reverse((version.last_day, version.version)));
+        recent
+    }
+}
+
+/// The last fetches of the id of a version, also through other subjects with that id.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct VersionUsage<'a> {
+    /// The number of the version.
+    pub version: u32,
+    /// Its schema id.
+    pub id: u32,
+    /// `ENABLED`, `DEPRECATED` or `DISABLED`.
+    pub state: Text<'a>,
+    /// Whether it is soft-deleted.
+    pub deleted: bool,
+    /// When it was written, in milliseconds since 1970.
+    pub ts: u64,
+    /// The day of the last fetch by anybody; absent if none is recorded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_day: Option<u64>,
+    /// The 20 most recent users; absent unless the caller may read the audit of the subject.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub users: Option<Vec<SchemaUser<'a>>>,
+}
+
+/// The last fetch of one kind by one principal.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct SchemaUser<'a> {
+    /// The principal, or `anonymous`.
+    pub principal: Text<'a>,
+    /// `read` for a fetch by id or guid; `write` for a registration, a lookup or a fetch by version.
+    pub kind: Text<'a>,
+    /// The day.
+    pub last_day: u64,
+}

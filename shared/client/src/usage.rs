@@ -1,0 +1,23 @@
+//! The last fetches of a subject, which a registrar answers in pages.
+
+use crate::{Transport, calls};
+use registrar_api::SubjectUsage;
+use std::fmt::Display;
+
+const PAGE: usize = 100;
+
+/// Reads the usage of one version of a subject, or of all.
+pub async fn whole_usage<T: Transport>(
+    registry: &T,
+    subject: &(impl Display + Sync),
+    version: Option<u32>,
+) -> Result<SubjectUsage<'static>, T::Error> {
+    let page = |offset| calls::usage(subject).with_each("version", version).with("offset", offset).with("limit", PAGE);
+    let mut usage = registry.call(page(0)).await?;
+    let mut asked = PAGE;
+    while usage.versions.len() == asked {
+        usage.versions.extend(registry.call(page(asked)).await?.versions);
+        asked += PAGE;
+    }
+    Ok(usage)
+}

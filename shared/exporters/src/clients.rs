@@ -1,0 +1,80 @@
+//! The ways to this registry and to a destination.
+
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use http::{HeaderMap, HeaderValue, Request, Response, Uri};
+use registrar_client::{Credentials, InProcess, RegistryClient, Remote, TokenSource};
+use registrar_http::{HttpOptions, HttpService, service};
+use registrar_net::HttpsClient;
+use registrar_registry::{EXPORTER_TOKEN_URL, Registry};
+use registrar_store::{Deadline, ExporterItem, Store, TimeLimit};
+use registrar_transfer::{Api, Workers};
+use std::num::NonZeroU16;
+use std::time::Duration;
+
+const WORKERS: Workers = Workers(NonZeroU16::MIN.saturating_add(7));
+/// The worker repeats a failed step after a pause, so one more attempt of a call is enough.
+const RETRIES: u16 = 1;
+const TABLE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(10));
+
+/// Returns a handle with the time for a few calls of the table.
+pub(crate) fn fresh(store: &Store) -> Store {
+    store.for_request(&Deadline::new(TABLE_TIME))
+}
+
+/// This registry without authentication, aliases and a record of fetches. No listener serves it.
+struct Own(HttpService);
+
+impl InProcess for Own {
+    fn answer(&self, request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>> {
+        Box::pin(self.0.answer(request))
+    }
+}
+
+pub(crate) fn source(registry: &Registry) -> Api {
+    let options = HttpOptions { access: registrar_http::Access::ReadsOnly, ..HttpOptions::default() };
+    Api::new(RegistryClient::InProcess(Box::new(Own(service(registry.without_aliases(), options)))), WORKERS)
+}
+
+/// The list of destinations is checked again here, since the operator may have shortened it.
+pub(crate) fn destination(registry: &Registry, exporter: &ExporterItem, https: &HttpsClient) -> Result<Api, String> {
+    let urls = registry.settings().exporter_destinations.check(exporter)?;
+    let urls = urls.into_iter().map(|url| checked(url, https)).collect::<Result<Vec<_>, _>>()?;
+    let mut headers = HeaderMap::new();
+    for (header, setting) in [
+        ("target-sr-cluster", "bearer.auth.logical.cluster"),
+        ("confluent-identity-pool-id", "bearer.auth.identity.pool.id"),
+    ] {
+        if let Some(value) = exporter.setting(setting).filter(|value| !value.is_empty()) {
+            headers.insert(
+                header,
+                HeaderValue::try_from(value).map_err(|_| format!("{setting} is not one line of text"))?,
+            );
+        }
+    }
+    let remote = Remote::new(https.clone(), &urls, RETRIES, credentials(registry.store(), exporter, https)?, headers)?;
+    Ok(Api::new(RegistryClient::Remote(remote.into()), WORKERS))
+}
+
+fn checked(url: &str, https: &HttpsClient) -> Result<Uri, String> {
+    let uri = url.parse().map_err(|error| format!("{url}: {error}"))?;
+    https.check_proxy(&uri).map(|()| uri)
+}
+
+fn credentials(store: &Store, exporter: &ExporterItem, https: &HttpsClient) -> Result<Option<Credentials>, String> {
+    let setting = |name| {
+        let value = store.exporter_setting(exporter, name).map_err(|error| error.to_string())?;
+        Ok::<_, String>(value.filter(|value| !value.is_empty()))
+    };
+    let needed = |name| setting(name)?.ok_or_else(|| format!("{name} is missing"));
+    Ok(match setting("bearer.auth.credentials.source")?.as_deref() {
+        None => setting("basic.auth.user.info")?.map(Credentials::Basic),
+        Some("STATIC_TOKEN") => Some(Credentials::Bearer(needed("bearer.auth.token")?)),
+        Some(_) => {
+            let url = checked(&needed(EXPORTER_TOKEN_URL)?, https)?;
+            let (id, secret) = (needed("bearer.auth.client.id")?, needed("bearer.auth.client.secret")?);
+            let source = TokenSource::new(https.clone(), &url, &id, &secret, setting("bearer.auth.scope")?.as_deref())?;
+            Some(Credentials::Oauth(source.into()))
+        }
+    })
+}

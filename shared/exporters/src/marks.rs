@@ -1,0 +1,29 @@
+//! The marks of one exporter in the table.
+
+use crate::clients::fresh;
+use registrar_client::{Exit, Failure};
+use registrar_model::Subject;
+use registrar_store::{Store, StoreError};
+use registrar_transfer::{MarkStore, Marks};
+
+pub(crate) struct TableMarks<'a> {
+    pub(crate) store: &'a Store,
+    pub(crate) instance: u64,
+    /// Where the copies go. Marks of another place do not count, so nothing is deleted there on their word.
+    pub(crate) place: String,
+}
+
+/// A failure of the table passes, as one of the destination does.
+pub(crate) fn unavailable(error: impl Into<StoreError>) -> Failure {
+    Exit::Unavailable.because(format!("the table of this registry: {}", error.into()))
+}
+
+impl MarkStore for TableMarks<'_> {
+    async fn load(&self, subject: &Subject) -> Result<Marks, Failure> {
+        fresh(self.store).export_marks(self.instance, &self.place, subject).await.map_err(unavailable)
+    }
+
+    async fn save(&self, subject: &Subject, old: &Marks, new: &Marks) -> Result<(), Failure> {
+        fresh(self.store).save_export_marks(self.instance, &self.place, subject, old, new).await.map_err(unavailable)
+    }
+}

@@ -1,0 +1,57 @@
+//! Which subjects an exporter copies, and their names at the destination.
+
+use registrar_model::{ContextName, NamePattern, Subject};
+use registrar_store::ExporterItem;
+
+pub(crate) struct Naming {
+    /// Each with its context; `None` for all contexts.
+    patterns: Vec<(Option<ContextName>, NamePattern)>,
+    /// The context of the destination that takes the default context. The others are named below it, since their ids overlap.
+    context: ContextName,
+    format: String,
+}
+
+impl Naming {
+    pub(crate) fn of(exporter: &ExporterItem, cluster_id: &str) -> Result<Self, String> {
+        let context = match exporter.context_type.as_str() {
+            "NONE" => ".",
+            "CUSTOM" => exporter.context.as_deref().unwrap_or_default(),
+            _ => cluster_id,
+        };
+        let context = ContextName::parse_lenient(context).ok_or_else(|| format!("{context} cannot name a context"))?;
+        let format = exporter.subject_rename_format.clone().filter(|format| !format.is_empty());
+        let mut patterns: Vec<_> = exporter.subjects.iter().filter_map(|text| pattern(text)).collect();
+        // Terraform's provider sends an empty list for the default.
+        patterns.extend(pattern("*").filter(|_| exporter.subjects.is_empty()));
+        Ok(Self { patterns, context, format: format.unwrap_or_else(|| "${subject}".to_owned()) })
+    }
+
+    pub(crate) fn selects(&self, subject: &Subject) -> bool {
+        let fits = |(context, names): &(Option<ContextName>, NamePattern)| {
+            context.as_ref().is_none_or(|context| context == subject.context()) && names.matches(subject.name())
+        };
+        self.patterns.iter().any(fits)
+    }
+
+    pub(crate) fn renamed(&self, subject: &Subject) -> Subject {
+        let (outer, own) = (&self.context, subject.context());
+        let context = [outer, own].into_iter().filter(|context| !context.is_default()).map(ContextName::as_str);
+        let context = ContextName::parse(&context.collect::<String>()).unwrap_or_else(ContextName::default_context);
+        Subject::new(context, self.format.replace("${subject}", subject.name()))
+    }
+
+    /// A text that changes when a subject may get another name.
+    pub(crate) fn fingerprint(&self) -> String {
+        format!("{} {}", self.context.as_str(), self.format)
+    }
+}
+
+/// A context without a name after it stands for all its subjects.
+fn pattern(text: &str) -> Option<(Option<ContextName>, NamePattern)> {
+    let subject = Subject::parse(text);
+    let (context, name) = match text.strip_prefix(":*:") {
+        Some(name) => (None, name),
+        None => (Some(subject.context().clone()), subject.name()),
+    };
+    Some((context, if name.is_empty() { NamePattern::ALL } else { NamePattern::parse(name)? }))
+}

@@ -1,0 +1,151 @@
+//! One bounded piece of an exporter's work. It changes the progress in memory, which the worker saves if the step succeeds.
+
+use crate::clients::fresh;
+use crate::marks::{TableMarks, unavailable};
+use crate::naming::Naming;
+use http::Method;
+use registrar_client::{Call, Exit, Failure, Transport, calls, next_query};
+use registrar_model::Subject;
+use registrar_store::{ExporterProgress, ExporterScan, FeedCursor, FeedError};
+use registrar_transfer::{Api, SubjectCopy};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The subjects of one step, and the changes that it reads.
+const BATCH: usize = 50;
+/// The source may change between two reads, and the change that resolves a conflict may come later in the feed. So a conflict is
+/// believed only after so many attempts at the end of the feed have resolved none.
+const STRIKES: u64 = 4;
+/// The names of the waiting subjects must fit into the item of the progress.
+const MAX_WAITING_BYTES: usize = 100_000;
+const FEED_IS_OFF: &str = "the feed of changes is off; resuming the exporter turns it on";
+
+type Conflicts = BTreeMap<Subject, String>;
+
+/// A failure of the kind [`Exit::Unavailable`] is repeated later. Any other pauses the exporter.
+pub(crate) struct Step<'a> {
+    pub(crate) source: Api,
+    pub(crate) destination: Api,
+    pub(crate) naming: Naming,
+    pub(crate) marks: TableMarks<'a>,
+}
+
+impl Step<'_> {
+    pub(crate) async fn make(&self, progress: &mut ExporterProgress) -> Result<(), Failure> {
+        let Some(cursor) = FeedCursor::parse(&progress.cursor) else { return self.begin(progress).await };
+        let subjects = match progress.scan.clone() {
+            Some(ExporterScan::Subjects(query)) => self.listed(&query, progress).await?,
+            Some(ExporterScan::Copied(after)) => self.vanished(&after, progress).await?,
+            None => match fresh(self.marks.store).changes(Some(cursor), BATCH).await {
+                Ok(page) => {
+                    (progress.cursor, progress.offset) = (page.cursor.to_string(), page.cursor.position);
+                    let changed = page.changes.into_iter().map(|entry| entry.event.effect.subject).collect();
+                    self.copy_new(self.relevant(changed).await?, progress).await?;
+                    return if page.cursor.position == page.latest {
+                        self.retry_waiting(progress).await
+                    } else {
+                        Ok(())
+                    };
+                }
+                Err(FeedError::Gone) => return self.begin(progress).await,
+                Err(FeedError::Store(error)) => return Err(unavailable(error)),
+                Err(_) => return Err(FEED_IS_OFF.into()),
+            },
+        };
+        self.copy_new(subjects, progress).await
+    }
+
+    /// Begins a comparison of all subjects. The cursor is taken first, so the feed has whatever changes meanwhile.
+    async fn begin(&self, progress: &mut ExporterProgress) -> Result<(), Failure> {
+        let head = fresh(self.marks.store).feed().await.map_err(unavailable)?;
+        if !head.is_on {
+            return Err(FEED_IS_OFF.into());
+        }
+        // A wrong address or secret shows at once, also if there is nothing to copy yet.
+        self.destination.call(calls::subjects().with("limit", 1)).await?;
+        (progress.cursor, progress.offset) = (head.last.to_string(), head.last.position);
+        (progress.scan, progress.waiting) = (Some(ExporterScan::Subjects(String::new())), Vec::new());
+        Ok(())
+    }
+
+    async fn listed(&self, query: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Failure> {
+        let call = match query {
+            "" => calls::subjects().flag("deleted", true).with("subjectPrefix", ":*:").with("limit", BATCH),
+            query => Call::new(Method::GET, format!("/subjects?{query}"), None),
+        };
+        let response = self.source.respond(&call).await?;
+        let names: Vec<String> = self.source.read(&call, &response)?;
+        let next = next_query(response.headers()).map(|query| ExporterScan::Subjects(query.to_owned()));
+        progress.scan = next.or(Some(ExporterScan::Copied(String::new())));
+        Ok(names.iter().map(|name| Subject::parse(name)).filter(|subject| self.naming.selects(subject)).collect())
+    }
+
+    /// Returns copied subjects that the list has not brought: permanently deleted ones, and those that were only referred to.
+    async fn vanished(&self, after: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Failure> {
+        let store = fresh(self.marks.store);
+        let (copied, next) = store.exported_subjects(self.marks.instance, after, BATCH).await.map_err(unavailable)?;
+        progress.scan = next.map(ExporterScan::Copied);
+        let mut subjects = BTreeSet::new();
+        for subject in copied {
+            if !self.naming.selects(&subject) || store.head(&subject).await.map_err(unavailable)?.total == 0 {
+                subjects.insert(subject);
+            }
+        }
+        Ok(subjects)
+    }
+
+    /// A subject that was copied because another refers to it is followed as well.
+    async fn relevant(&self, changed: BTreeSet<Subject>) -> Result<BTreeSet<Subject>, Failure> {
+        use registrar_transfer::MarkStore;
+        let mut subjects = BTreeSet::new();
+        for subject in changed.into_iter().filter(|subject| !subject.is_context()) {
+            if self.naming.selects(&subject) || !self.marks.load(&subject).await?.is_empty() {
+                subjects.insert(subject);
+            }
+        }
+        Ok(subjects)
+    }
+
+    async fn copy_new(&self, subjects: BTreeSet<Subject>, progress: &mut ExporterProgress) -> Result<(), Failure> {
+        let conflicts = self.copy(&subjects).await?;
+        let mut waiting: BTreeSet<_> = progress.waiting.iter().map(|name| Subject::parse(name)).collect();
+        waiting.retain(|subject| !subjects.contains(subject));
+        waiting.extend(conflicts.keys().cloned());
+        progress.waiting = waiting.iter().map(Subject::to_string).collect();
+        if progress.waiting.iter().map(String::len).sum::<usize>() > MAX_WAITING_BYTES && !conflicts.is_empty() {
+            return Err(reason(&conflicts, waiting.len()));
+        }
+        Ok(())
+    }
+
+    /// Subjects that depend on each other succeed only together, and one that the destination refuses fails all beside it. So the
+    /// attempts take turns in trying them together and alone.
+    async fn retry_waiting(&self, progress: &mut ExporterProgress) -> Result<(), Failure> {
+        let waiting: Vec<_> = progress.waiting.iter().map(|name| Subject::parse(name)).collect();
+        let mut conflicts = Conflicts::new();
+        for subjects in waiting.chunks(if progress.strikes.is_multiple_of(2) { BATCH } else { 1 }) {
+            conflicts.extend(self.copy(&subjects.iter().cloned().collect()).await?);
+        }
+        let is_stuck = !waiting.is_empty() && waiting.iter().all(|subject| conflicts.contains_key(subject));
+        progress.strikes = if is_stuck { progress.strikes + 1 } else { 0 };
+        progress.waiting = conflicts.keys().map(Subject::to_string).collect();
+        if progress.strikes >= STRIKES { Err(reason(&conflicts, conflicts.len())) } else { Ok(()) }
+    }
+
+    /// A refusal counts as a conflict of all the subjects, unless it would be the same for any subject.
+    async fn copy(&self, subjects: &BTreeSet<Subject>) -> Result<Conflicts, Failure> {
+        let rename = &|subject: &Subject| self.naming.renamed(subject);
+        let copy = SubjectCopy { source: &self.source, target: &self.destination, rename, marks: &self.marks };
+        match Box::pin(copy.run(subjects)).await {
+            Err(failure) if !matches!(failure.exit, Exit::Unavailable | Exit::Denied) => {
+                Ok(subjects.iter().map(|subject| (subject.clone(), format!("{subject}: {failure}"))).collect())
+            }
+            copied => copied,
+        }
+    }
+}
+
+fn reason(conflicts: &Conflicts, count: usize) -> Failure {
+    let first: Vec<_> = conflicts.values().take(3).map(String::as_str).collect();
+    let others = if count > first.len() { format!("; {count} subjects are not copied") } else { String::new() };
+    Exit::Finding.because(first.join("; ") + &others)
+}

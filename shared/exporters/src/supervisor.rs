@@ -1,0 +1,146 @@
+//! Gives each exporter that has work a thread of its own, so that a slow destination delays no other and parsing delays no request.
+
+use crate::worker::{Ground, LEASES, due};
+use futures_util::future::BoxFuture;
+use registrar_delivery::{Consumer, Lease, Next};
+use registrar_net::{ClientOptions, HttpsClient, Trust, read_roots};
+use registrar_registry::Registry;
+use registrar_settings::{Values, declared};
+use registrar_store::{ExporterItem, ExporterProgress, Store, StoreError};
+use registrar_transfer::Workers;
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::runtime::Handle;
+use tokio::sync::{Mutex, oneshot};
+use tokio::time::Instant;
+
+const CALL_TIME: Duration = Duration::from_secs(20);
+/// The pause after another process had the lease, or the table has failed.
+const LATER: Duration = Duration::from_secs(5);
+/// How long a step of the consumer waits for its workers.
+const WAIT: Duration = Duration::from_secs(5);
+/// As much as the main thread has, on which the command line runs the same code.
+const STACK_BYTES: usize = 8 << 20;
+
+/// The consumer that runs all exporters of a registry.
+pub struct Exporters {
+    ground: Arc<Ground>,
+    /// By the instance of the exporter.
+    slots: Mutex<BTreeMap<u64, Slot>>,
+}
+
+/// What this process knows of one exporter.
+struct Slot {
+    lease: Arc<Lease>,
+    /// Gives the outcome of the worker, if one is at work. Dropping it stops the worker.
+    worker: Option<oneshot::Receiver<Result<bool, String>>>,
+    not_before: Instant,
+}
+
+impl Exporters {
+    /// Returns `None` if the settings allow no destination. `is_alone` says that no other process has the data.
+    pub fn new(registry: &Registry, values: &Values, is_alone: bool) -> Result<Option<Self>, String> {
+        if registry.settings().exporter_destinations.is_empty() {
+            return Ok(None);
+        }
+        Workers::hide_progress();
+        let roots = values.get(&declared::REGISTRAR_EXPORTER_CA_FILE).map(|file| read_roots(Path::new(&file)));
+        let https = HttpsClient::new(ClientOptions::new(Trust::from(roots.transpose()?), CALL_TIME));
+        let cluster_id = values.get(&declared::REGISTRAR_CLUSTER_ID);
+        let ground = Ground { registry: registry.clone(), https, cluster_id, is_alone };
+        Ok(Some(Self { ground: ground.into(), slots: Mutex::default() }))
+    }
+
+    async fn supervise(&self, store: &Store) -> Result<Next, StoreError> {
+        let (mut slots, ringing) = (self.slots.lock().await, store.bell().listen());
+        slots.values_mut().for_each(Slot::collect);
+        // In this order, a progress without an exporter is that of a deleted one.
+        let mut progress: BTreeMap<_, _> =
+            store.all_exporter_progress().await?.into_iter().map(|progress| (progress.instance, progress)).collect();
+        let (exporters, feed) = (store.exporters().await?, store.feed().await?);
+        slots.retain(|instance, slot| slot.worker.is_some() || exporters.iter().any(|one| one.instance == *instance));
+        let mut waits = Vec::new();
+        for exporter in &exporters {
+            let progress = progress.remove(&exporter.instance).unwrap_or_else(ExporterProgress::default);
+            let slot = slots.entry(exporter.instance).or_insert_with(|| self.slot(exporter.instance));
+            let wait = due(exporter, &progress, feed, store.runtime().now_millis()).filter(|_| slot.worker.is_none());
+            match wait.map(|wait| wait.max(slot.not_before.saturating_duration_since(Instant::now()))) {
+                Some(Duration::ZERO) => self.start(exporter, slot),
+                wait => waits.extend(wait),
+            }
+        }
+        if let Some(deleted) = progress.into_keys().find(|instance| !slots.contains_key(instance)) {
+            store.remove_progress(LEASES, &deleted.to_string()).await?;
+            store.sweep_exporter(deleted).await?;
+            return Ok(Next::Again);
+        }
+        let wait = waits.into_iter().min();
+        if slots.values().all(|slot| slot.worker.is_none()) {
+            return Ok(wait.map_or(Next::Idle, Next::After));
+        }
+        // A function must not rest while a worker runs, because Lambda would freeze it. Each worker rings when it ends.
+        store.wait_for(ringing, wait.map_or(WAIT, |wait| wait.min(WAIT))).await;
+        Ok(Next::Again)
+    }
+
+    fn slot(&self, instance: u64) -> Slot {
+        let lease = Lease::new(LEASES, &instance.to_string(), self.ground.is_alone);
+        Slot { lease: lease.into(), worker: None, not_before: Instant::now() }
+    }
+
+    /// The futures of the import cannot move between threads, so a worker is no task.
+    fn start(&self, exporter: &ExporterItem, slot: &mut Slot) {
+        let (ground, lease, runtime) = (Arc::clone(&self.ground), Arc::clone(&slot.lease), Handle::current());
+        let (name, instance) = (exporter.name.clone(), exporter.instance);
+        let (mut sender, receiver) = oneshot::channel();
+        let work = move || {
+            let outcome = runtime.block_on(async {
+                tokio::select! {
+                    biased;
+                    () = sender.closed() => Ok(true),
+                    outcome = Box::pin(ground.work(&name, instance, &lease)) => outcome,
+                }
+            });
+            // Nobody listens if the process ends.
+            _ = sender.send(outcome);
+            ground.registry.store().bell().ring();
+        };
+        match std::thread::Builder::new().name("exporter".to_owned()).stack_size(STACK_BYTES).spawn(work) {
+            Ok(_) => slot.worker = Some(receiver),
+            Err(error) => slot.postpone(Some(&error.to_string())),
+        }
+    }
+}
+
+impl Slot {
+    /// Takes the outcome of a worker that has ended.
+    fn collect(&mut self) {
+        let outcome = match self.worker.as_mut().map(oneshot::Receiver::try_recv) {
+            None | Some(Err(oneshot::error::TryRecvError::Empty)) => return,
+            Some(outcome) => outcome.unwrap_or_else(|_| Err("its thread has panicked".to_owned())),
+        };
+        self.worker = None;
+        if outcome != Ok(true) {
+            self.postpone(outcome.err().as_deref());
+        }
+    }
+
+    fn postpone(&mut self, error: Option<&str>) {
+        if let Some(error) = error {
+            tracing::warn!(error, "the work of an exporter has failed, and is repeated");
+        }
+        self.not_before = Instant::now() + LATER;
+    }
+}
+
+impl Consumer for Exporters {
+    fn name(&self) -> String {
+        "exporters".to_owned()
+    }
+
+    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<Next, String>> {
+        Box::pin(async move { self.supervise(store).await.map_err(|error| error.to_string()) })
+    }
+}

@@ -1,0 +1,158 @@
+//! The work on one exporter: under its lease, step after step, each saved before the next.
+
+use crate::clients::{self, fresh};
+use crate::marks::TableMarks;
+use crate::naming::Naming;
+use crate::step::Step;
+use registrar_client::{Exit, Failure};
+use registrar_delivery::Lease;
+use registrar_net::HttpsClient;
+use registrar_registry::{EXPORTER_URL, Registry};
+use registrar_store::{ExporterItem, ExporterProgress, ExporterState, FeedHead, Progress, Store, StoreError};
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+/// The kind of consumer under which the leases are stored.
+pub(crate) const LEASES: &str = "exporter";
+/// After this time a worker begins no step, so that a function can end.
+const TURN: Duration = Duration::from_secs(10);
+const HEARTBEAT: Duration = Duration::from_secs(10);
+const FIRST_PAUSE_MILLIS: u64 = 250;
+const LONGEST_PAUSE_MILLIS: u64 = 60_000;
+const MAX_TRACE_CHARS: usize = 2_000;
+
+/// What all workers of a process share.
+pub(crate) struct Ground {
+    pub(crate) registry: Registry,
+    pub(crate) https: HttpsClient,
+    pub(crate) cluster_id: String,
+    /// Whether no other process has the data.
+    pub(crate) is_alone: bool,
+}
+
+/// Returns in how long an exporter has work; `None` if it waits for a change or a client.
+pub(crate) fn due(exporter: &ExporterItem, progress: &ExporterProgress, feed: FeedHead, now: u64) -> Option<Duration> {
+    if progress.state(exporter) == ExporterState::Paused {
+        return None;
+    }
+    if (progress.pass, progress.run) != (exporter.pass, exporter.run) {
+        return Some(Duration::ZERO);
+    }
+    let has_work = progress.scan.is_some() || !progress.waiting.is_empty() || progress.cursor != feed.last.to_string();
+    // A longer wait is that of a process whose clock is ahead.
+    let wait = Some(progress.not_before.saturating_sub(now)).filter(|wait| *wait <= LONGEST_PAUSE_MILLIS);
+    has_work.then(|| Duration::from_millis(wait.unwrap_or(0)))
+}
+
+impl Ground {
+    fn store(&self) -> Store {
+        fresh(self.registry.store())
+    }
+
+    /// Returns `false` if another process works on the exporter.
+    pub(crate) async fn work(&self, name: &str, instance: u64, lease: &Lease) -> Result<bool, String> {
+        if self.is_alone {
+            return self.steps(name, instance).await.map_err(|error| error.to_string());
+        }
+        let mut held = self.store().progress(LEASES, &instance.to_string()).await.map_err(|error| error.to_string())?;
+        if !lease.take(&self.store(), &mut held).await? {
+            return Ok(false);
+        }
+        let outcome = tokio::select! {
+            biased;
+            lost = self.keep(lease, &mut held) => return lost.map(|()| false),
+            outcome = self.steps(name, instance) => outcome,
+        };
+        lease.release(&self.store(), &mut held).await?;
+        outcome.map_err(|error| error.to_string())
+    }
+
+    /// Ends when the lease is lost.
+    async fn keep(&self, lease: &Lease, held: &mut Progress) -> Result<(), String> {
+        loop {
+            sleep(HEARTBEAT).await;
+            if !lease.keep(&self.store(), held).await? {
+                return Ok(());
+            }
+        }
+    }
+
+    /// The exporter is read before each step, so a pause takes effect after the step that has begun.
+    async fn steps(&self, name: &str, instance: u64) -> Result<bool, StoreError> {
+        let (began, mut progress) = (Instant::now(), self.store().exporter_progress(instance).await?);
+        let mut prepared = None;
+        while began.elapsed() < TURN {
+            let store = self.store();
+            let Some(exporter) = store.exporter(name).await?.filter(|found| found.instance == instance) else { break };
+            if due(&exporter, &progress, store.feed().await?, store.runtime().now_millis()) != Some(Duration::ZERO) {
+                break;
+            }
+            let (revision, step) = match prepared.take() {
+                Some((revision, step)) if revision == exporter.revision => (revision, step),
+                _ => (exporter.revision, self.prepare(&exporter)),
+            };
+            progress = self.advanced(&exporter, &step, progress).await;
+            if !self.store().save_exporter_progress(&mut progress).await? {
+                return Ok(false);
+            }
+            prepared = Some((revision, step));
+        }
+        Ok(true)
+    }
+
+    fn prepare(&self, exporter: &ExporterItem) -> Result<Step<'_>, Failure> {
+        let naming = Naming::of(exporter, &self.cluster_id)?;
+        let place = format!("{} {}", exporter.setting(EXPORTER_URL).unwrap_or_default(), naming.fingerprint());
+        Ok(Step {
+            source: clients::source(&self.registry),
+            destination: clients::destination(&self.registry, exporter, &self.https)?,
+            naming,
+            marks: TableMarks { store: self.registry.store(), instance: exporter.instance, place },
+        })
+    }
+
+    /// Returns the progress after one more step.
+    async fn advanced(
+        &self,
+        exporter: &ExporterItem,
+        step: &Result<Step<'_>, Failure>,
+        stored: ExporterProgress,
+    ) -> ExporterProgress {
+        let ExporterItem { instance, pass, run, .. } = *exporter;
+        let before = if stored.pass != pass {
+            ExporterProgress { instance, revision: stored.revision, pass, run, ..ExporterProgress::default() }
+        } else if stored.run != run {
+            ExporterProgress { run, is_halted: false, strikes: 0, failures: 0, ..stored }
+        } else {
+            stored
+        };
+        let mut after = before.clone();
+        let outcome = match step {
+            Ok(step) => step.make(&mut after).await,
+            Err(failure) => Err(failure.clone()),
+        };
+        let now = self.registry.store().runtime().now_millis();
+        let Err(Failure { exit, message }) = outcome else {
+            let not_before = if after.strikes > 0 { now + pause(after.strikes - 1) } else { 0 };
+            return ExporterProgress { trace: String::new(), failures: 0, stepped_at: now, not_before, ..after };
+        };
+        let trace = message.chars().take(MAX_TRACE_CHARS).collect();
+        if exit == Exit::Unavailable {
+            tracing::warn!(exporter = exporter.name, why = message, "an exporter has failed, and tries again");
+            return ExporterProgress {
+                trace,
+                failures: before.failures + 1,
+                not_before: now + pause(before.failures),
+                ..before
+            };
+        }
+        tracing::error!(exporter = exporter.name, why = message, "an exporter is paused");
+        // A step that ends with conflicts has copied all else, and has the subjects in conflict among those that wait.
+        let reached = if exit == Exit::Finding { after } else { before };
+        ExporterProgress { trace, is_halted: true, stepped_at: now, not_before: 0, ..reached }
+    }
+}
+
+fn pause(attempts: u64) -> u64 {
+    (FIRST_PAUSE_MILLIS << attempts.min(16)).min(LONGEST_PAUSE_MILLIS)
+}

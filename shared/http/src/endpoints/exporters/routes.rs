@@ -1,0 +1,213 @@
+//! The routes below `/exporters`.
+
+use super::bodies::{self, EXPORTER_REQUEST};
+use crate::protocol::shape::Shape::{List, Map, Named, Text};
+use crate::service::call::{Answer, Answered, Call, json};
+use crate::service::route::{About, Route, Success};
+use crate::service::rule::Rule;
+use registrar_access::Action;
+use registrar_api as api;
+use registrar_api::ErrorCode::{
+    ContentRuleExists, ExporterNotFound, ExporterNotPaused, ExporterRunning, InvalidExporterConfig,
+    InvalidExporterName, InvalidExporterSubjects, TooManyExporters,
+};
+use registrar_registry::{ExporterChange, ExporterError, RegistryError};
+use registrar_store::{ExporterItem, ExporterState};
+
+const CHANGED: Success = Success::json("The name of the exporter.", Named(api::ExporterResponse::NAME));
+
+const fn about(id: &'static str, summary: &'static str, activity: &'static str, success: Success) -> About {
+    About { id, rule: Rule::Registry(Action::ManageExporters), group: "Exporters", summary, activity, success }
+}
+
+async fn stored(call: &Call) -> Result<ExporterItem, RegistryError> {
+    let name = call.param("exporter");
+    call.registry().store().exporter(name).await?.ok_or_else(|| ExporterError::NotFound(name.to_owned()).into())
+}
+
+async fn change(call: &Call, change: ExporterChange) -> Answer {
+    let name = call.param("exporter");
+    call.registry().change_exporter(name, change).await?;
+    json(&api::ExporterResponse { name: name.into() })
+}
+
+pub(crate) static LIST: Route = Route::get(
+    "/exporters",
+    &list,
+    about("listExporters", "List exporters", "listing exporters", Success::json("The names.", List(&Text))),
+)
+.unkept();
+
+async fn list(call: Call) -> Answer {
+    json(&call.registry().store().exporters().await?.iter().map(|exporter| &exporter.name).collect::<Vec<_>>())
+}
+
+pub(crate) static CREATE: Route =
+    Route::post("/exporters", &create, about("createExporter", "Create an exporter", "creating an exporter", CHANGED))
+        .details("It starts at once. The destination must be listed in the settings of the server.")
+        .writes()
+        .body(&EXPORTER_REQUEST, r#"{"name":"backup","config":{"schema.registry.url":"https://backup.example"}}"#)
+        .errors(&[
+            InvalidExporterName,
+            InvalidExporterConfig,
+            InvalidExporterSubjects,
+            ContentRuleExists,
+            TooManyExporters,
+        ]);
+
+async fn create(call: Call) -> Answer {
+    let (name, request) = bodies::exporter(&call)?;
+    let name = name.unwrap_or_default();
+    call.registry().create_exporter(&name, request).await?;
+    json(&api::ExporterResponse { name: name.into() })
+}
+
+pub(crate) static GET: Route = Route::get(
+    "/exporters/{exporter}",
+    &get,
+    about(
+        "getExporter",
+        "Read an exporter",
+        "reading an exporter",
+        Success::json("The exporter.", Named(api::Exporter::NAME)),
+    ),
+)
+.errors(&[ExporterNotFound])
+.unkept();
+
+async fn get(call: Call) -> Answer {
+    json(&bodies::show(&stored(&call).await?))
+}
+
+pub(crate) static PUT: Route = Route::put(
+    "/exporters/{exporter}",
+    &put,
+    about("updateExporter", "Change an exporter", "changing an exporter", CHANGED),
+)
+.details("It must be paused. After a change of its subjects, names or address it compares everything again.")
+.body(&EXPORTER_REQUEST, r#"{"subjects":["orders-*"]}"#)
+.errors(&[ExporterNotFound, InvalidExporterName, InvalidExporterConfig, InvalidExporterSubjects, ExporterNotPaused]);
+
+async fn put(call: Call) -> Answer {
+    let (name, request) = bodies::exporter(&call)?;
+    if name.is_some_and(|name| name != call.param("exporter")) {
+        return Err(RegistryError::from(ExporterError::InvalidName).into());
+    }
+    change(&call, ExporterChange::Update(request.into())).await
+}
+
+pub(crate) static DELETE: Route = Route::delete(
+    "/exporters/{exporter}",
+    &delete,
+    about(
+        "deleteExporter",
+        "Delete an exporter",
+        "deleting an exporter",
+        Success::nothing("The exporter is removed. Its copies stay."),
+    ),
+)
+.errors(&[ExporterNotFound]);
+
+async fn delete(call: Call) -> Answer {
+    call.registry().delete_exporter(call.param("exporter")).await?;
+    Ok(Answered::with(""))
+}
+
+pub(crate) static GET_CONFIG: Route = Route::get(
+    "/exporters/{exporter}/config",
+    &get_config,
+    about(
+        "getExporterConfig",
+        "Read the settings of an exporter",
+        "reading an exporter",
+        Success::json("The settings. Each secret is `[hidden]`.", Map(&Text)),
+    ),
+)
+.errors(&[ExporterNotFound])
+.unkept();
+
+async fn get_config(call: Call) -> Answer {
+    json(&bodies::show(&stored(&call).await?).config)
+}
+
+pub(crate) static PUT_CONFIG: Route = Route::put(
+    "/exporters/{exporter}/config",
+    &put_config,
+    about("updateExporterConfig", "Change settings of an exporter", "changing an exporter", CHANGED),
+)
+.details("It must be paused. Settings that the body lacks stay, and `null` removes one.")
+.optional_body(Map(&Text), r#"{"basic.auth.user.info":"id:secret"}"#)
+.errors(&[ExporterNotFound, InvalidExporterConfig, ExporterNotPaused]);
+
+async fn put_config(call: Call) -> Answer {
+    change(&call, ExporterChange::Update(bodies::config(&call)?.into())).await
+}
+
+pub(crate) static PAUSE: Route = Route::put(
+    "/exporters/{exporter}/pause",
+    &pause,
+    about("pauseExporter", "Pause an exporter", "pausing an exporter", CHANGED),
+)
+.details("It also succeeds if the exporter is paused. A step that has begun is finished.")
+.errors(&[ExporterNotFound]);
+
+async fn pause(call: Call) -> Answer {
+    change(&call, ExporterChange::Pause).await
+}
+
+pub(crate) static RESET: Route = Route::put(
+    "/exporters/{exporter}/reset",
+    &reset,
+    about("resetExporter", "Reset an exporter", "resetting an exporter", CHANGED),
+)
+.details("It must be paused, and stays so. When it is resumed, it compares everything again.")
+.errors(&[ExporterNotFound, ExporterNotPaused]);
+
+async fn reset(call: Call) -> Answer {
+    change(&call, ExporterChange::Reset).await
+}
+
+pub(crate) static RESUME: Route = Route::put(
+    "/exporters/{exporter}/resume",
+    &resume,
+    about("resumeExporter", "Resume an exporter", "resuming an exporter", CHANGED),
+)
+.errors(&[ExporterNotFound, ExporterRunning]);
+
+async fn resume(call: Call) -> Answer {
+    change(&call, ExporterChange::Resume).await
+}
+
+pub(crate) static STATUS: Route = Route::get(
+    "/exporters/{exporter}/status",
+    &status,
+    about(
+        "getExporterStatus",
+        "Read the state of an exporter",
+        "reading an exporter",
+        Success::json("The state.", Named(api::ExporterStatus::NAME)),
+    ),
+)
+.errors(&[ExporterNotFound])
+.unkept();
+
+async fn status(call: Call) -> Answer {
+    let exporter = stored(&call).await?;
+    let progress = call.registry().store().exporter_progress(exporter.instance).await?;
+    let state = match progress.state(&exporter) {
+        ExporterState::Starting => "STARTING",
+        ExporterState::Running => "RUNNING",
+        ExporterState::Paused => "PAUSED",
+    };
+    let has_begun = progress.pass == exporter.pass;
+    let latest = call.registry().store().feed().await?.last.position;
+    let is_following = has_begun && progress.scan.is_none() && !progress.cursor.is_empty();
+    json(&api::ExporterStatus {
+        name: exporter.name.as_str().into(),
+        state: state.into(),
+        offset: if has_begun { progress.offset.cast_signed() } else { 0 },
+        ts: progress.stepped_at / 1_000,
+        trace: (progress.run == exporter.run && !progress.trace.is_empty()).then(|| progress.trace.as_str().into()),
+        lag: is_following.then(|| latest.saturating_sub(progress.offset) + progress.waiting.len() as u64),
+    })
+}

@@ -1,0 +1,101 @@
+//! Notes of fetches. A request only puts one into memory, once a day for each schema and principal.
+
+use crate::gate::{Caller, DAY_MILLIS, KEY_USE};
+use crate::protocol::reply::{Fetch, Reply};
+use crate::{Access, HttpService, Visitor};
+use http::request::Parts;
+use registrar_access::AuthMethod;
+use registrar_api::UNCOUNTED_HEADER;
+use registrar_store::{ByteCache, FetchedSchema, LastFetch};
+use std::hash::{Hash, Hasher};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use tracing::field::display;
+use xxhash_rust::xxh3::Xxh3Default;
+
+/// For about 140,000 pairs of a schema and a principal. One that was forgotten is written again.
+const NOTED_BYTES: usize = 16 << 20;
+/// While the table fails, further fetches are noted when they happen again.
+const MAX_PENDING: usize = 50_000;
+const SIDE_BY_SIDE: usize = 16;
+
+/// What a process has noted.
+pub(crate) struct FetchNotes {
+    /// The last day by the hash of schema, kind and principal.
+    noted: ByteCache<u64, u64>,
+    pending: Mutex<Vec<(FetchedSchema, LastFetch)>>,
+    has_begun: AtomicBool,
+}
+
+impl FetchNotes {
+    pub(crate) fn new() -> Self {
+        Self { noted: ByteCache::new(NOTED_BYTES), pending: Mutex::default(), has_begun: AtomicBool::new(false) }
+    }
+
+    fn pending(&self) -> MutexGuard<'_, Vec<(FetchedSchema, LastFetch)>> {
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl HttpService {
+    /// Every answered fetch passes here. The web UI and the tools that copy a registry are no users of a schema.
+    pub(super) fn note_fetch(&self, reply: &Reply, caller: Option<&Caller>, parts: &Parts) {
+        let (Some(notes), Some(fetch @ Fetch { schema, kind })) = (&self.shared.fetches, reply.fetch()) else { return };
+        let principal = caller.map_or(AuthMethod::Anonymous.name(), |caller| caller.rights.principal.name());
+        let mut hasher = Xxh3Default::new();
+        (fetch, principal).hash(&mut hasher);
+        let (key, day) = (hasher.finish(), self.shared.registry.store().runtime().now_millis() / DAY_MILLIS);
+        if notes.noted.get(&key) == Some(day)
+            || parts.headers.contains_key(UNCOUNTED_HEADER)
+            || parts.extensions.get::<Visitor>().is_some()
+        {
+            return;
+        }
+        if self.stores_fetches() {
+            let mut pending = notes.pending();
+            if pending.len() >= MAX_PENDING {
+                return;
+            }
+            pending.push((schema.clone(), LastFetch { principal: principal.to_owned(), kind: *kind, day }));
+        } else {
+            let (context, id, guid) = match schema {
+                FetchedSchema::Id(context, id) => (Some(context.as_str()), Some(id.get()), None),
+                FetchedSchema::Guid(guid) => (None, None, Some(display(guid))),
+            };
+            tracing::info!(target: KEY_USE, context, id, guid, kind = kind.name(), principal, day, "a schema was fetched");
+        }
+        notes.noted.insert(key, day, 0);
+    }
+
+    fn stores_fetches(&self) -> bool {
+        self.shared.options.access == Access::All && !self.shared.options.replica
+    }
+
+    /// Writes the fetches that were noted since the last call. After a failure, or if it is dropped, the next call repeats them.
+    pub async fn store_fetches(&self) {
+        let Some(notes) = self.shared.fetches.as_ref().filter(|_| self.stores_fetches()) else { return };
+        if let Err(error) = self.write_pending(notes).await {
+            tracing::warn!(%error, "fetches were not noted; the next attempt repeats them");
+        }
+    }
+
+    async fn write_pending(&self, notes: &FetchNotes) -> Result<(), registrar_store::StoreError> {
+        let store = || self.shared.registry.store().for_request(&self.deadline());
+        if !notes.has_begun.load(Relaxed) {
+            store().begin_fetches(store().runtime().now_millis() / DAY_MILLIS).await?;
+            notes.has_begun.store(true, Relaxed);
+        }
+        loop {
+            let (store, batch): (_, Vec<_>) = (store(), notes.pending().iter().take(SIDE_BY_SIDE).cloned().collect());
+            if batch.is_empty() {
+                return Ok(());
+            }
+            let writes = batch.iter().map(|(schema, fetch)| store.note_fetch(schema, fetch));
+            futures_util::future::try_join_all(writes).await?;
+            let mut pending = notes.pending();
+            if pending.starts_with(&batch) {
+                pending.drain(..batch.len());
+            }
+        }
+    }
+}

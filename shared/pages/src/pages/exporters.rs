@@ -1,0 +1,76 @@
+//! The exporters with their state and lag (`docs/guides/exporters.md`).
+
+use crate::address::PageName;
+use crate::api::{found, side_by_side};
+use crate::error::PageError;
+use crate::html::controls::{hidden, post, table};
+use crate::html::cut;
+use crate::html::notice::{Done, badge};
+use crate::html::time::instant;
+use crate::page::{Answer, Page};
+use maud::{Markup, html};
+use registrar_access::{Action, Resource};
+use registrar_api::{Exporter, ExporterStatus};
+use registrar_client::{Transport, calls};
+
+pub(crate) async fn show(page: &Page<'_>) -> Answer {
+    let names = page.api.call(calls::exporters()).await?;
+    let rows = side_by_side(names.iter().map(|name| row(page, name)).collect()).await?;
+    Ok(page.show(
+        "Exporters",
+        &html! {
+            @if names.is_empty() {
+                p.notice {
+                    "There is no exporter. One copies subjects to another registry: see "
+                    code { "registrar exporters create --help" }
+                    "."
+                }
+            } @else {
+                (table("Exporters", ["Name", "Copies", "State", "Lag", "Last step"], rows.into_iter().flatten()))
+            }
+        },
+    ))
+}
+
+/// `None` if the exporter was deleted since the list was read.
+async fn row(page: &Page<'_>, name: &str) -> Result<Option<[Markup; 5]>, PageError> {
+    let exporter = found(page.api.call(calls::exporter(name)).await)?;
+    let status = found(page.api.call(calls::exporter_status(name)).await)?;
+    Ok(exporter.zip(status).map(|(exporter, status)| cells(page, &exporter, &status)))
+}
+
+fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>) -> [Markup; 5] {
+    let is_paused = status.state == "PAUSED";
+    let switch = html! {
+        (hidden("name", &exporter.name))
+        button.quiet name="resume" value=(is_paused) { @if is_paused { "Resume" } @else { "Pause" } }
+    };
+    let destination = exporter.config.get("schema.registry.url").map_or("", AsRef::as_ref);
+    [
+        html! { bdi { (exporter.name) } },
+        html! { samp { (cut::line(&exporter.subjects.join(", "))) } " to " samp { (cut::line(destination)) } },
+        html! {
+            (badge(&status.state))
+            @if let Some(trace) = &status.trace { p { samp { (cut::line(trace)) } } }
+            @if page.may_change(Action::ManageExporters, Resource::Registry) { (post(page, PageName::Exporters, &switch)) }
+        },
+        html! {
+            @match status.lag {
+                Some(0) => "none",
+                Some(1) => "1 change",
+                Some(lag) => { (lag) " changes" }
+                None => "all subjects are yet to be compared",
+            }
+        },
+        html! { @if status.ts > 0 { (instant(status.ts.saturating_mul(1_000))) } },
+    ]
+}
+
+/// Pauses or resumes.
+pub(crate) async fn change(page: &Page<'_>) -> Answer {
+    let name = page.fields.text("name");
+    page.api
+        .call(if page.fields.flag("resume") { calls::resume_exporter(name) } else { calls::pause_exporter(name) })
+        .await?;
+    Ok(Done::Saved.at(page.to(PageName::Exporters)))
+}

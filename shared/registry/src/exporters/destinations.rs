@@ -1,0 +1,52 @@
+//! The addresses to which the operator lets exporters send requests.
+
+use registrar_store::ExporterItem;
+
+/// The setting with the addresses of the destination, with commas between.
+pub const EXPORTER_URL: &str = "schema.registry.url";
+/// The setting with the address of an OAuth server.
+pub const EXPORTER_TOKEN_URL: &str = "bearer.auth.issuer.endpoint.url";
+
+/// Whole URLs. No part of one is a pattern, so no client can choose a host, a port or a path.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Destinations(Vec<String>);
+
+fn urls(list: &str) -> impl Iterator<Item = &str> {
+    list.split(',').map(|url| url.trim().trim_end_matches('/'))
+}
+
+impl Destinations {
+    /// Reads URLs with commas between. The error does not repeat one, since it may have a password.
+    pub fn parse(list: &str) -> Result<Self, String> {
+        let is_plain = |byte: u8| byte.is_ascii_graphic() && !b"@?#*".contains(&byte);
+        let is_valid = |url: &str| {
+            let rest = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
+            rest.is_some_and(|rest| !rest.starts_with('/') && rest.bytes().all(is_plain))
+        };
+        match urls(list).position(|url| !is_valid(url)) {
+            Some(at) => {
+                Err(format!("entry {} is not http://HOST or https://HOST, with an optional port and path", at + 1))
+            }
+            None => Ok(Self(urls(list).map(str::to_owned).collect())),
+        }
+    }
+
+    /// Whether no exporter can run.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns the addresses of an exporter's destination, if they and that of its OAuth server are all listed.
+    pub fn check<'a>(&self, exporter: &'a ExporterItem) -> Result<Vec<&'a str>, String> {
+        let destination = exporter.setting(EXPORTER_URL).ok_or_else(|| format!("{EXPORTER_URL} is missing"))?;
+        let token_url = exporter.setting(EXPORTER_TOKEN_URL).filter(|url| !url.is_empty());
+        for (name, list) in [(EXPORTER_URL, Some(destination)), (EXPORTER_TOKEN_URL, token_url)] {
+            if list.into_iter().flat_map(urls).any(|url| !self.0.iter().any(|listed| listed == url)) {
+                return Err(format!(
+                    "{name} is not listed in REGISTRAR_EXPORTER_DESTINATIONS (on AWS, ExporterDestinations)"
+                ));
+            }
+        }
+        Ok(urls(destination).collect())
+    }
+}

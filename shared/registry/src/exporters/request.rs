@@ -1,0 +1,142 @@
+//! The members of a request, applied to an exporter and checked.
+
+use super::ExporterError::{InvalidConfig, InvalidSubjects};
+use super::{EXPORTER_TOKEN_URL, EXPORTER_URL};
+use crate::{Registry, RegistryError};
+use registrar_model::{ContextName, NamePattern, Subject};
+use registrar_store::{ExporterItem, ExporterValue};
+use std::collections::BTreeMap;
+
+/// What responses have in place of a secret. In a request it keeps the stored one.
+pub const HIDDEN: &str = "[hidden]";
+const MAX_BYTES: usize = 32 << 10;
+/// A setting with one of these in its name is a secret.
+const SECRET_WORDS: [&str; 7] = ["user.info", "password", "secret", "auth.token", ".key", "jaas", "credential."];
+
+/// The members of an exporter that a request sets. It has no `Debug`, since it holds secrets.
+#[derive(Clone, Default)]
+pub struct ExporterRequest {
+    /// The patterns of its subjects.
+    pub subjects: Option<Vec<String>>,
+    /// `AUTO`, `CUSTOM` or `NONE`.
+    pub context_type: Option<String>,
+    /// The context for `CUSTOM`.
+    pub context: Option<String>,
+    /// A text with `${subject}`.
+    pub subject_rename_format: Option<String>,
+    /// A text with `${kek}`.
+    pub kek_rename_format: Option<String>,
+    /// The settings of the client. `None` removes one.
+    pub config: BTreeMap<String, Option<String>>,
+    /// Whether the settings that the request does not name stay. They also stay if it names none.
+    pub merges_config: bool,
+}
+
+fn is_secret(setting: &str) -> bool {
+    let setting = setting.to_lowercase();
+    SECRET_WORDS.iter().any(|word| setting.contains(word))
+}
+
+fn addresses(exporter: &ExporterItem) -> [Option<&str>; 2] {
+    [EXPORTER_URL, EXPORTER_TOKEN_URL].map(|name| exporter.setting(name))
+}
+
+impl Registry {
+    /// Returns the exporter with the members of the request.
+    pub(super) fn applied(&self, old: &ExporterItem, request: ExporterRequest) -> Result<ExporterItem, RegistryError> {
+        let mut new = old.clone();
+        new.subjects = request.subjects.unwrap_or(new.subjects);
+        new.context_type = request.context_type.filter(|name| !name.is_empty()).unwrap_or(new.context_type);
+        new.context = request.context.or(new.context);
+        new.subject_rename_format = request.subject_rename_format.or(new.subject_rename_format);
+        new.kek_rename_format = request.kek_rename_format.or(new.kek_rename_format);
+        if !request.merges_config && !request.config.is_empty() {
+            new.config.clear();
+        }
+        for (setting, text) in request.config {
+            match text {
+                Some(text) => new.config.insert(setting.clone(), self.stored_value(old, &setting, text)?),
+                None => new.config.remove(&setting),
+            };
+        }
+        self.settings.exporter_destinations.check(&new).map_err(InvalidConfig)?;
+        check_kept_secrets(old, &new)?;
+        check_credentials(&new).and_then(|()| check_names(&new)).map_err(InvalidConfig)?;
+        if let Some(pattern) = new.subjects.iter().find(|pattern| !is_pattern(pattern)) {
+            return Err(InvalidSubjects(pattern.clone()).into());
+        }
+        if new.stored_size() > MAX_BYTES {
+            return Err(InvalidConfig(format!("an exporter may have {MAX_BYTES} bytes")).into());
+        }
+        Ok(new)
+    }
+
+    fn stored_value(&self, old: &ExporterItem, setting: &str, text: String) -> Result<ExporterValue, RegistryError> {
+        if !is_secret(setting) || text.is_empty() {
+            return Ok(ExporterValue::Plain(text));
+        }
+        if text == HIDDEN {
+            let missing = || InvalidConfig(format!("{setting} is {HIDDEN}, and no value is stored")).into();
+            return old.config.get(setting).cloned().ok_or_else(missing);
+        }
+        let no_key = || {
+            let why = "is a secret, and this server has no key to encrypt it (REGISTRAR_KEY_FILE; on AWS, KmsDataKeys)";
+            InvalidConfig(format!("{setting} {why}")).into()
+        };
+        self.store.seal_for_exporter(&old.name, setting, &text)?.map(ExporterValue::Secret).ok_or_else(no_key)
+    }
+}
+
+/// A client that does not know a secret must not send it to another address.
+fn check_kept_secrets(old: &ExporterItem, new: &ExporterItem) -> Result<(), RegistryError> {
+    let is_kept = |(setting, value): &(&String, &ExporterValue)| {
+        matches!(value, ExporterValue::Secret(_)) && old.config.get(*setting) == Some(value)
+    };
+    match new.config.iter().find(is_kept).filter(|_| addresses(old) != addresses(new)) {
+        Some((setting, _)) => Err(InvalidConfig(format!("a new address needs {setting} again")).into()),
+        None => Ok(()),
+    }
+}
+
+fn check_credentials(exporter: &ExporterItem) -> Result<(), String> {
+    let given = |name| exporter.setting(name).filter(|value| !value.is_empty());
+    let needed: &[&str] = match given("bearer.auth.credentials.source") {
+        None => &[],
+        Some("STATIC_TOKEN") => &["bearer.auth.token"],
+        Some("OAUTHBEARER") => &[EXPORTER_TOKEN_URL, "bearer.auth.client.id", "bearer.auth.client.secret"],
+        Some(_) => return Err("bearer.auth.credentials.source must be STATIC_TOKEN or OAUTHBEARER".to_owned()),
+    };
+    if given("basic.auth.credentials.source").is_some_and(|source| source != "USER_INFO") {
+        return Err("basic.auth.credentials.source must be USER_INFO".to_owned());
+    }
+    let is_missing = |name: &&&str| !exporter.config.contains_key(**name) || exporter.setting(name) == Some("");
+    needed.iter().find(is_missing).map_or(Ok(()), |name| Err(format!("{name} is missing")))
+}
+
+fn check_names(exporter: &ExporterItem) -> Result<(), String> {
+    let given = |text: &Option<String>| text.clone().filter(|text| !text.is_empty());
+    match exporter.context_type.as_str() {
+        "AUTO" | "NONE" => {}
+        "CUSTOM" => {
+            let context = given(&exporter.context).as_deref().and_then(ContextName::parse_lenient);
+            let context = context.filter(|context| Subject::new(context.clone(), "s").check().is_ok());
+            context.ok_or("contextType CUSTOM needs the name of a context in context")?;
+        }
+        _ => return Err("contextType must be AUTO, CUSTOM or NONE".to_owned()),
+    }
+    let is_format = |format: String| {
+        format.contains("${subject}") && !format.starts_with(':') && !format.chars().any(char::is_control)
+    };
+    if !given(&exporter.subject_rename_format).is_none_or(is_format) {
+        return Err("subjectRenameFormat must contain ${subject}, and cannot name a context".to_owned());
+    }
+    if given(&exporter.kek_rename_format).is_some_and(|format| format != "${kek}") {
+        return Err("kekRenameFormat can only be ${kek}, since KEKs and DEKs are not copied".to_owned());
+    }
+    Ok(())
+}
+
+fn is_pattern(text: &str) -> bool {
+    let name = text.strip_prefix(":*:").map_or_else(|| Subject::parse(text).name().to_owned(), str::to_owned);
+    !text.is_empty() && !text.chars().any(char::is_control) && NamePattern::parse(&name).is_some()
+}

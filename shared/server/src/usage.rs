@@ -1,0 +1,22 @@
+//! Writes the noted fetches beside the requests (`docs/guides/usage.md`).
+
+use registrar_http::HttpService;
+use std::time::Duration;
+use tokio::time::{sleep, timeout};
+
+const PAUSE: Duration = Duration::from_secs(1);
+
+/// Writes for ever. A second without a new fetch costs no call of the table.
+pub(crate) async fn keep_storing(service: HttpService) {
+    loop {
+        service.store_fetches().await;
+        sleep(PAUSE).await;
+    }
+}
+
+/// Writes what the last requests have noted.
+pub(crate) async fn finish(service: &HttpService) {
+    if timeout(2 * PAUSE, service.store_fetches()).await.is_err() {
+        tracing::warn!("the last fetches were not noted");
+    }
+}

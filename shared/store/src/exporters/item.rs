@@ -1,0 +1,188 @@
+//! An exporter as an administrator has defined it.
+
+use super::key::{EXPORTER_PREFIX, EXPORTERS_PK};
+use crate::codec::{Reader, Writer};
+use crate::keyring::{SealPlace, Sealed, Slot};
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::subjects::head::REVISION;
+use crate::table::attributes::{Attributes, binary, number};
+use crate::table::{Change, Item, Range, Test};
+use crate::versions::row::BODY;
+use crate::{Key, PlanName, Store, StoreError};
+use std::collections::BTreeMap;
+
+pub(super) const INSTANCE: &str = "id";
+
+/// An exporter. Its texts are those that the client has sent.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ExporterItem {
+    /// Its name.
+    pub name: String,
+    /// A random number, which tells it from an earlier exporter of the same name.
+    pub instance: u64,
+    /// 1 for a new exporter, and one more with each change.
+    pub revision: u64,
+    /// Grows whenever the copy has to begin again.
+    pub pass: u64,
+    /// Grows with each resume and reset, which end the pause after a conflict.
+    pub run: u64,
+    /// Whether a client has paused it.
+    pub is_paused: bool,
+    /// The patterns of its subjects.
+    pub subjects: Vec<String>,
+    /// `AUTO`, `CUSTOM` or `NONE`.
+    pub context_type: String,
+    /// The context for `CUSTOM`.
+    pub context: Option<String>,
+    /// A text with `${subject}`.
+    pub subject_rename_format: Option<String>,
+    /// A text with `${kek}`.
+    pub kek_rename_format: Option<String>,
+    /// The settings of the client for the destination.
+    pub config: BTreeMap<String, ExporterValue>,
+}
+
+/// The value of a setting of an exporter.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ExporterValue {
+    /// Anything but a secret.
+    Plain(String),
+    /// It stays sealed in memory, so that a process without the key can still pause or delete the exporter.
+    Secret(ExporterSecret),
+}
+
+/// A sealed secret.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExporterSecret(Sealed);
+
+impl ExporterItem {
+    /// A setting that is no secret.
+    pub fn setting(&self, name: &str) -> Option<&str> {
+        match self.config.get(name)? {
+            ExporterValue::Plain(text) => Some(text),
+            ExporterValue::Secret(_) => None,
+        }
+    }
+
+    /// The bytes of the item, without the table's keys.
+    pub fn stored_size(&self) -> usize {
+        self.encode().len()
+    }
+
+    fn encode(&self) -> Vec<u8> {
+        let mut writer = Writer::new();
+        writer.text(&self.name);
+        writer.number(self.pass);
+        writer.number(self.run);
+        writer.flag(self.is_paused);
+        writer.list(self.subjects.iter(), |writer, pattern| writer.text(pattern));
+        writer.text(&self.context_type);
+        for text in [&self.context, &self.subject_rename_format, &self.kek_rename_format] {
+            writer.optional(text.as_deref(), Writer::text);
+        }
+        writer.list(self.config.iter(), |writer, (name, value)| {
+            writer.text(name);
+            writer.flag(matches!(value, ExporterValue::Secret(_)));
+            match value {
+                ExporterValue::Plain(text) => writer.text(text),
+                ExporterValue::Secret(ExporterSecret(sealed)) => {
+                    writer.text(&sealed.key);
+                    writer.bytes(&sealed.bytes);
+                }
+            }
+        });
+        writer.finish()
+    }
+
+    fn decode(item: &Item) -> Result<Self, StoreError> {
+        let attributes = Attributes::of(item);
+        let mut reader = Reader::new(attributes.binary(BODY)?)?;
+        Ok(Self {
+            instance: attributes.number(INSTANCE)?,
+            revision: attributes.number(REVISION)?,
+            name: reader.text()?,
+            pass: reader.number()?,
+            run: reader.number()?,
+            is_paused: reader.flag()?,
+            subjects: reader.list(Reader::text)?,
+            context_type: reader.text()?,
+            context: reader.optional(Reader::text)?,
+            subject_rename_format: reader.optional(Reader::text)?,
+            kek_rename_format: reader.optional(Reader::text)?,
+            config: reader.list(|reader| Ok((reader.text()?, read_value(reader)?)))?,
+        })
+    }
+}
+
+fn read_value(reader: &mut Reader<'_>) -> Result<ExporterValue, StoreError> {
+    if !reader.flag()? {
+        return reader.text().map(ExporterValue::Plain);
+    }
+    Ok(ExporterValue::Secret(ExporterSecret(Sealed { key: reader.text()?, bytes: reader.bytes()?.to_vec() })))
+}
+
+/// The transaction that creates an exporter, or replaces its previous revision.
+pub fn set_exporter(exporter: &ExporterItem) -> Plan {
+    let item = vec![
+        (BODY, binary(exporter.encode())),
+        (INSTANCE, number(exporter.instance)),
+        (REVISION, number(exporter.revision)),
+    ];
+    change(exporter, exporter.revision.saturating_sub(1), Change::Put(item))
+}
+
+/// The transaction that deletes an exporter as it was read. The process that copies then removes its progress and marks.
+pub fn remove_exporter(exporter: &ExporterItem) -> Plan {
+    change(exporter, exporter.revision, Change::Delete)
+}
+
+/// An exporter is guarded as a key is. Its name can be used again, so the revision counts only together with the instance.
+fn change(exporter: &ExporterItem, revision: u64, change: Change) -> Plan {
+    let instance = if revision == 0 { 0 } else { exporter.instance };
+    let tests = [Test::Counts(REVISION, revision), Test::Counts(INSTANCE, instance)];
+    let mut plan = Plan::new(PlanName::SetKey);
+    let guards = tests.map(|test| Guard::new(GuardName::KeyRevision, test));
+    plan.push(Key::Exporter(exporter.name.clone()), change, guards.into());
+    plan
+}
+
+fn slot<'a>(exporter: &'a str, setting: &'a str) -> Slot<'a> {
+    Slot { place: SealPlace::Exporter(exporter), member: "config", property: setting }
+}
+
+impl Store {
+    /// One exporter.
+    pub async fn exporter(&self, name: &str) -> Result<Option<ExporterItem>, StoreError> {
+        self.get(&Key::Exporter(name.to_owned())).await?.as_ref().map(ExporterItem::decode).transpose()
+    }
+
+    /// All exporters, by name.
+    pub async fn exporters(&self) -> Result<Vec<ExporterItem>, StoreError> {
+        let items = self.query(Range::all(EXPORTERS_PK.to_owned(), EXPORTER_PREFIX)).await?;
+        items.iter().map(ExporterItem::decode).collect()
+    }
+
+    /// Seals a secret for one setting of one exporter; `None` if this process has no key.
+    pub fn seal_for_exporter(
+        &self,
+        exporter: &str,
+        setting: &str,
+        secret: &str,
+    ) -> Result<Option<ExporterSecret>, StoreError> {
+        Ok(self.keys().seal(secret, &slot(exporter, setting))?.map(ExporterSecret))
+    }
+
+    /// A setting of an exporter in clear, also a secret.
+    pub fn exporter_setting(&self, exporter: &ExporterItem, setting: &str) -> Result<Option<String>, StoreError> {
+        let Some(ExporterValue::Secret(ExporterSecret(sealed))) = exporter.config.get(setting) else {
+            return Ok(exporter.setting(setting).map(str::to_owned));
+        };
+        let locked = |_| {
+            StoreError::Locked(format!(
+                "{setting} is encrypted with key '{}', which this server does not have; send it again",
+                sealed.key
+            ))
+        };
+        self.keys().open(sealed, &slot(&exporter.name, setting)).map(Some).map_err(locked)
+    }
+}

@@ -1,0 +1,31 @@
+//! Where exporters lie in the table.
+
+use registrar_model::{Sha256Hash, Subject};
+use ring::digest::{SHA256, digest};
+
+pub(crate) const EXPORTERS_PK: &str = "EXP";
+pub(crate) const EXPORTER_PREFIX: &str = "D#";
+pub(crate) const PROGRESS_PREFIX: &str = "P#";
+
+pub(crate) fn exporter_sk(name: &str) -> String {
+    format!("{EXPORTER_PREFIX}{name}")
+}
+
+pub(crate) fn progress_sk(instance: u64) -> String {
+    format!("{PROGRESS_PREFIX}{instance:016x}")
+}
+
+pub(crate) fn marks_pk(instance: u64) -> String {
+    format!("{EXPORTERS_PK}/{instance:016x}")
+}
+
+/// A subject with its context may be longer than a sort key, so the key has its hash.
+pub(crate) fn marks_prefix(subject: &Subject) -> String {
+    let mut hash = [0; 32];
+    hash.copy_from_slice(digest(&SHA256, subject.to_string().as_bytes()).as_ref());
+    format!("{}#", Sha256Hash(hash))
+}
+
+pub(crate) fn is_of_exporters(pk: &str) -> bool {
+    pk.split('/').next() == Some(EXPORTERS_PK)
+}

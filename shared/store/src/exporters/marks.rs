@@ -1,0 +1,118 @@
+//! What an exporter has written to its destination. It changes or deletes nothing else there.
+
+use super::key::{marks_pk, marks_prefix};
+use crate::codec::{Reader, Writer};
+use crate::table::attributes::{Attributes, binary, text};
+use crate::table::{Change, Item, Outcome, Range};
+use crate::versions::row::BODY;
+use crate::{Key, Plan, PlanName, Store, StoreError};
+use registrar_model::Subject;
+use std::collections::{BTreeMap, BTreeSet};
+
+const PLACE: &str = "at";
+const SUBJECT: &str = "sj";
+/// The marks of so many version numbers are one item, of about 5 KB.
+const PER_ITEM: u32 = 64;
+/// Most items that one transaction removes.
+const REMOVED: usize = 45;
+
+/// By version of a subject, the checksums of the values that the exporter may have left. The number 0 is the configuration.
+pub type ExportMarks = BTreeMap<u32, BTreeSet<String>>;
+
+fn encode(marks: &ExportMarks, part: u32) -> Option<Vec<u8>> {
+    let within: Vec<_> = marks.range(part * PER_ITEM..).take_while(|(number, _)| **number / PER_ITEM == part).collect();
+    let mut writer = Writer::new();
+    writer.list(within.iter(), |writer, (number, checksums)| {
+        writer.number((**number).into());
+        writer.list(checksums.iter(), |writer, checksum| writer.text(checksum));
+    });
+    (!within.is_empty()).then(|| writer.finish())
+}
+
+fn decode(item: &Item) -> Result<ExportMarks, StoreError> {
+    Reader::new(Attributes::of(item).binary(BODY)?)?.list(|reader| {
+        let number =
+            u32::try_from(reader.number()?).map_err(|_| StoreError::Broken("the version of a mark".to_owned()))?;
+        Ok((number, reader.list(Reader::text)?))
+    })
+}
+
+impl Store {
+    /// The marks of one exporter for a subject of this registry, as far as they are about copies at `place`.
+    pub async fn export_marks(&self, instance: u64, place: &str, subject: &Subject) -> Result<ExportMarks, StoreError> {
+        let mut marks = ExportMarks::new();
+        for item in self.query(Range::all(marks_pk(instance), marks_prefix(subject))).await? {
+            if Attributes::of(&item).text(PLACE)? == place {
+                marks.append(&mut decode(&item)?);
+            }
+        }
+        Ok(marks)
+    }
+
+    /// Writes the items in which two sets of marks differ.
+    pub async fn save_export_marks(
+        &self,
+        instance: u64,
+        place: &str,
+        subject: &Subject,
+        old: &ExportMarks,
+        new: &ExportMarks,
+    ) -> Result<(), StoreError> {
+        for part in old.keys().chain(new.keys()).map(|number| number / PER_ITEM).collect::<BTreeSet<_>>() {
+            let body = encode(new, part);
+            if body != encode(old, part) {
+                let key = Key::ExportMarks(instance, subject.clone(), part);
+                if let Some(body) = body {
+                    let item = vec![
+                        (PLACE, text(place.to_owned())),
+                        (BODY, binary(body)),
+                        (SUBJECT, text(subject.to_string())),
+                    ];
+                    self.update(key, Change::Put(item), None).await?;
+                } else {
+                    self.remove_all([key]).await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Some subjects that have marks, after a position; and the position to go on from, unless they are the last.
+    pub async fn exported_subjects(
+        &self,
+        instance: u64,
+        after: &str,
+        limit: usize,
+    ) -> Result<(BTreeSet<Subject>, Option<String>), StoreError> {
+        let after = (!after.is_empty()).then(|| after.to_owned());
+        let items = self.query(Range { after, limit: Some(limit), ..Range::all(marks_pk(instance), "") }).await?;
+        let subjects = items.iter().map(|item| Attributes::of(item).text(SUBJECT).map(Subject::parse));
+        let next = items.last().filter(|_| items.len() >= limit).map(|item| item.sort_key().to_owned());
+        Ok((subjects.collect::<Result<_, _>>()?, next))
+    }
+
+    /// Removes some marks of a deleted exporter, and its progress after the last. Returns whether all is removed.
+    pub async fn sweep_exporter(&self, instance: u64) -> Result<bool, StoreError> {
+        let items = self.query(Range { limit: Some(REMOVED), ..Range::all(marks_pk(instance), "") }).await?;
+        if items.is_empty() {
+            return self.remove_all([Key::ExporterProgress(instance)]).await.map(|()| true);
+        }
+        let key = |item: &Item| {
+            let part = item.sort_key().split_once('#').and_then(|(_, part)| part.parse().ok());
+            let part = part.ok_or_else(|| StoreError::Broken(format!("key part {}", item.sort_key())))?;
+            Ok(Key::ExportMarks(instance, Subject::parse(Attributes::of(item).text(SUBJECT)?), part))
+        };
+        self.remove_all(items.iter().map(key).collect::<Result<Vec<_>, StoreError>>()?).await.map(|()| false)
+    }
+
+    /// Only a transaction can delete. It has no condition but the layout, which is read again if it has changed.
+    async fn remove_all(&self, keys: impl IntoIterator<Item = Key>) -> Result<(), StoreError> {
+        let mut plan = Plan::new(PlanName::Clear);
+        keys.into_iter().for_each(|key| plan.push(key, Change::Delete, Vec::new()));
+        let mut budget = self.retry_budget();
+        while self.commit(plan.clone()).await? == Outcome::Overtaken {
+            budget.conflict("remove the marks of an exporter").await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,154 @@
+//! How far an exporter has come.
+
+use super::ExporterItem;
+use super::item::INSTANCE;
+use super::key::{EXPORTERS_PK, PROGRESS_PREFIX};
+use crate::codec::{Reader, Writer};
+use crate::subjects::head::REVISION;
+use crate::table::attributes::{Attributes, binary, number};
+use crate::table::{Change, Item, Range, Test};
+use crate::versions::row::BODY;
+use crate::{Key, Store, StoreError};
+
+/// The state that clients see.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExporterState {
+    /// No process has begun the copy.
+    Starting,
+    /// It copies, or waits for a change.
+    Running,
+    /// A client or a conflict has paused it.
+    Paused,
+}
+
+/// The place in a copy of everything. Each text is the position to go on from; it is empty at the beginning.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ExporterScan {
+    /// In the list of subjects.
+    Subjects(String),
+    /// Among the subjects that were copied before, since the list lacks those that are permanently deleted.
+    Copied(String),
+}
+
+/// The progress of an exporter. Times are milliseconds since the epoch.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ExporterProgress {
+    /// That of the exporter.
+    pub instance: u64,
+    /// One more with each write; 0 before the first.
+    pub revision: u64,
+    /// The pass of the exporter that it is about.
+    pub pass: u64,
+    /// The run of the exporter that `is_halted` and `trace` are about.
+    pub run: u64,
+    /// Whether a conflict has paused it.
+    pub is_halted: bool,
+    /// Why it is paused, or why the last attempt has failed.
+    pub trace: String,
+    /// The cursor of the feed.
+    pub cursor: String,
+    /// The position of that cursor.
+    pub offset: u64,
+    /// When the last step ended.
+    pub stepped_at: u64,
+    /// `None` while it follows the feed.
+    pub scan: Option<ExporterScan>,
+    /// The subjects that could not be copied, and are tried again.
+    pub waiting: Vec<String>,
+    /// How many attempts in a row have copied none of them.
+    pub strikes: u64,
+    /// How many steps in a row could not reach the destination.
+    pub failures: u64,
+    /// Until when the next attempt waits.
+    pub not_before: u64,
+}
+
+impl ExporterProgress {
+    /// The state of an exporter with this progress.
+    pub fn state(&self, exporter: &ExporterItem) -> ExporterState {
+        if exporter.is_paused || (self.is_halted && self.run == exporter.run) {
+            ExporterState::Paused
+        } else if self.pass == exporter.pass {
+            ExporterState::Running
+        } else {
+            ExporterState::Starting
+        }
+    }
+
+    fn encode(&self) -> Vec<u8> {
+        let mut writer = Writer::new();
+        writer.number(self.pass);
+        writer.number(self.run);
+        writer.flag(self.is_halted);
+        writer.text(&self.trace);
+        writer.text(&self.cursor);
+        writer.number(self.offset);
+        writer.number(self.stepped_at);
+        writer.optional(self.scan.as_ref(), |writer, scan| {
+            let (ExporterScan::Subjects(position) | ExporterScan::Copied(position)) = scan;
+            writer.flag(matches!(scan, ExporterScan::Copied(_)));
+            writer.text(position);
+        });
+        writer.list(self.waiting.iter(), |writer, subject| writer.text(subject));
+        for number in [self.strikes, self.failures, self.not_before] {
+            writer.number(number);
+        }
+        writer.finish()
+    }
+
+    fn decode(item: &Item) -> Result<Self, StoreError> {
+        let attributes = Attributes::of(item);
+        let mut reader = Reader::new(attributes.binary(BODY)?)?;
+        let scan = |reader: &mut Reader<'_>| {
+            Ok(if reader.flag()? {
+                ExporterScan::Copied(reader.text()?)
+            } else {
+                ExporterScan::Subjects(reader.text()?)
+            })
+        };
+        Ok(Self {
+            instance: attributes.number(INSTANCE)?,
+            revision: attributes.number(REVISION)?,
+            pass: reader.number()?,
+            run: reader.number()?,
+            is_halted: reader.flag()?,
+            trace: reader.text()?,
+            cursor: reader.text()?,
+            offset: reader.number()?,
+            stepped_at: reader.number()?,
+            scan: reader.optional(scan)?,
+            waiting: reader.list(Reader::text)?,
+            strikes: reader.number()?,
+            failures: reader.number()?,
+            not_before: reader.number()?,
+        })
+    }
+}
+
+impl Store {
+    /// The progress of one exporter, which is empty before its first step.
+    pub async fn exporter_progress(&self, instance: u64) -> Result<ExporterProgress, StoreError> {
+        let item = self.get(&Key::ExporterProgress(instance)).await?;
+        item.as_ref().map_or(Ok(ExporterProgress { instance, ..ExporterProgress::default() }), ExporterProgress::decode)
+    }
+
+    /// The progress of all exporters, also of deleted ones whose marks are still there.
+    pub async fn all_exporter_progress(&self) -> Result<Vec<ExporterProgress>, StoreError> {
+        let items = self.query(Range::all(EXPORTERS_PK.to_owned(), PROGRESS_PREFIX)).await?;
+        items.iter().map(ExporterProgress::decode).collect()
+    }
+
+    /// Stores a progress under its next revision. Returns `false` if another process has written since it was read.
+    pub async fn save_exporter_progress(&self, progress: &mut ExporterProgress) -> Result<bool, StoreError> {
+        let test = Test::Counts(REVISION, progress.revision);
+        progress.revision += 1;
+        let item = vec![
+            (BODY, binary(progress.encode())),
+            (INSTANCE, number(progress.instance)),
+            (REVISION, number(progress.revision)),
+        ];
+        let written = self.update(Key::ExporterProgress(progress.instance), Change::Put(item), Some(test)).await?;
+        // A write whose response was lost fails its own test when it is sent again.
+        Ok(written.is_some() || self.exporter_progress(progress.instance).await? == *progress)
+    }
+}

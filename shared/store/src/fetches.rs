@@ -1,0 +1,97 @@
+//! The last day on which each principal has fetched a schema. The items are notes: they are written outside of transactions, and
+//! may outlive their schema.
+
+use crate::protocol::key::escape;
+use crate::table::attributes::{Attributes, number};
+use crate::table::{Change, Item, Range, Test};
+use crate::{Key, Store, StoreError};
+use registrar_model::{ContextName, Guid, SchemaId};
+
+pub(crate) const FETCHES_PK: &str = "USE";
+const DAY: &str = "dy";
+
+/// The schema of a fetch.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum FetchedSchema {
+    /// An id in its context.
+    Id(ContextName, SchemaId),
+    /// A guid, which names no context, so it counts for every id of that content.
+    Guid(Guid),
+}
+
+/// What a client does with a schema, judged by how it asks for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum FetchKind {
+    /// By id or guid, as consumers do.
+    Read,
+    /// By subject, as producers do.
+    Write,
+}
+
+impl FetchKind {
+    /// The name in keys, logs and responses.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Read => "read",
+            Self::Write => "write",
+        }
+    }
+
+    /// Reads a name.
+    pub fn parse(name: &str) -> Option<Self> {
+        [Self::Read, Self::Write].into_iter().find(|kind| kind.name() == name)
+    }
+}
+
+/// The last fetch of one kind by one principal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LastFetch {
+    /// Who has fetched.
+    pub principal: String,
+    /// How.
+    pub kind: FetchKind,
+    /// When, in days since the epoch.
+    pub day: u64,
+}
+
+pub(crate) fn fetches_pk(schema: &FetchedSchema) -> String {
+    match schema {
+        FetchedSchema::Id(context, id) => format!("{FETCHES_PK}/{}/{}", escape(context.as_str()), id.get()),
+        FetchedSchema::Guid(guid) => format!("{FETCHES_PK}/G/{guid}"),
+    }
+}
+
+pub(crate) fn is_of_fetches(pk: &str) -> bool {
+    pk.split('/').next() == Some(FETCHES_PK)
+}
+
+fn decode(item: &Item) -> Result<LastFetch, StoreError> {
+    let key = item.sort_key().split_once('#').and_then(|(kind, principal)| Some((FetchKind::parse(kind)?, principal)));
+    let (kind, principal) = key.ok_or_else(|| StoreError::Broken(format!("key part {}", item.sort_key())))?;
+    Ok(LastFetch { principal: principal.to_owned(), kind, day: Attributes::of(item).number(DAY)? })
+}
+
+impl Store {
+    /// Notes a fetch. The day never falls.
+    pub async fn note_fetch(&self, schema: &FetchedSchema, fetch: &LastFetch) -> Result<(), StoreError> {
+        self.raise(Key::Fetch(schema.clone(), fetch.kind, fetch.principal.clone()), DAY, fetch.day).await
+    }
+
+    /// The last fetches of a schema.
+    pub async fn last_fetches(&self, schema: &FetchedSchema) -> Result<Vec<LastFetch>, StoreError> {
+        self.query(Range::all(fetches_pk(schema), "")).await?.iter().map(decode).collect()
+    }
+
+    /// Notes the day on which the record of fetches begins, unless it has begun.
+    pub async fn begin_fetches(&self, day: u64) -> Result<(), StoreError> {
+        if self.fetches_since().await?.is_none() {
+            self.update(Key::FetchesSince, Change::Put(vec![(DAY, number(day))]), Some(Test::Absent)).await?;
+        }
+        Ok(())
+    }
+
+    /// The day on which the record of fetches has begun.
+    pub async fn fetches_since(&self) -> Result<Option<u64>, StoreError> {
+        self.get(&Key::FetchesSince).await?.map(|item| Attributes::of(&item).number(DAY)).transpose()
+    }
+}

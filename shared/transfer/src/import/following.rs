@@ -1,0 +1,137 @@
+//! What a watch keeps between its rounds if the source has a feed of changes, so that it reads only what has changed.
+
+use super::mapping::Mapping;
+use super::preflight::ImportPlan;
+use super::{ImportOptions, texts};
+use crate::api::Api;
+use crate::inventory::{Inventory, SettingKind, scope_of};
+use crate::sources::one_subject;
+use registrar_api::{Change, Changes};
+use registrar_client::{Failure, Transport, calls};
+use registrar_model::Subject;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Changes of what a watch copies only at its beginning and end, or never.
+const IGNORED: [&str; 6] = ["kek", "dek", "draft", "key", "exporter", "webhook"];
+
+/// Both registries as they were read. It is empty unless the import is a watch and its source has a feed.
+#[derive(Default)]
+pub(super) struct Following {
+    lacks_feed: bool,
+    source: Option<KeptSource>,
+    target: Option<KeptTarget>,
+}
+
+impl Following {
+    /// Reads what has changed on the source. Returns whether nothing has, and the last round has left nothing to do.
+    pub(super) async fn catch_up(&mut self, api: &Api, mapping: &Mapping) -> Result<bool, Failure> {
+        let Some(source) = &mut self.source else { return Ok(false) };
+        match (source.refresh(api, &|subject| mapping.skips(subject)).await?, &mut self.target) {
+            (None, _) => self.source = None,
+            (Some(changed), Some(target)) => target.stale.extend(changed.iter().map(|one| mapping.subject(one))),
+            (Some(_), None) => {}
+        }
+        Ok(self.source.is_some() && self.target.as_ref().is_some_and(|target| target.stale.is_empty()))
+    }
+
+    /// Returns the kept source, unless `is_whole` or there is none. The feed says nothing of the authors of a complete copy.
+    pub(super) async fn source(
+        &mut self,
+        api: &Api,
+        options: &ImportOptions,
+        is_whole: bool,
+        read_whole: impl Future<Output = Result<Inventory, Failure>>,
+    ) -> Result<Inventory, Failure> {
+        if let Some(kept) = self.source.as_ref().filter(|_| !is_whole) {
+            return Ok(kept.inventory.clone());
+        }
+        (self.source, self.target) = (None, None);
+        if self.lacks_feed || options.watch.is_none() || options.complete {
+            return read_whole.await;
+        }
+        // The cursor is taken first, so the feed has whatever changes during the read.
+        let now = api.respond(&calls::changes(Some("now"))).await?;
+        let cursor = serde_json::from_slice::<Changes>(now.body()).ok().map(|page| page.cursor);
+        self.lacks_feed = cursor.is_none() && !now.status().is_server_error();
+        let inventory = read_whole.await?;
+        let without_entries = || Inventory { entries: BTreeMap::new(), ..inventory.clone() };
+        self.source = cursor.map(|cursor| KeptSource { cursor, inventory: without_entries() });
+        Ok(inventory)
+    }
+
+    /// Returns the kept target, of which the subjects are read again that have changed on the source or were written.
+    pub(super) async fn target(&mut self, api: &Api) -> Result<Option<Inventory>, Failure> {
+        let Some(KeptTarget { mut inventory, stale }) = self.target.take() else { return Ok(None) };
+        one_subject::read_into(api, &stale, &mut inventory).await?;
+        texts::canonicalize_foreign(&mut inventory);
+        Ok(Some(inventory))
+    }
+
+    /// Keeps a target for which a plan was made, unless that writes more than the versions and configurations of subjects.
+    pub(super) fn keep_target(&mut self, source: &Inventory, target: &Inventory, plan: &ImportPlan) {
+        let versions = plan.changed_versions().chain(&plan.removals).map(|key| &key.subject);
+        let settings = plan.settings.iter().map(|key| &key.1);
+        let conflicts = plan.conflicts.iter().map(|conflict| &conflict.subject);
+        let stale: BTreeSet<_> = versions.chain(settings).chain(conflicts).cloned().collect();
+        let is_narrow =
+            plan.settings.iter().all(|key| key.0 == SettingKind::Config) && !stale.iter().any(Subject::is_context);
+        self.target = (is_narrow && self.source.is_some() && source.entries.is_empty())
+            .then(|| KeptTarget { inventory: target.clone(), stale });
+    }
+}
+
+struct KeptTarget {
+    inventory: Inventory,
+    /// The subjects to read again.
+    stale: BTreeSet<Subject>,
+}
+
+/// The source as it was read, and its cursor from before that.
+struct KeptSource {
+    cursor: String,
+    inventory: Inventory,
+}
+
+impl KeptSource {
+    /// Reads the subjects that have changed, and returns them. `None` if everything must be read: the cursor is gone, or a change is
+    /// about more than one subject. After a failure, the next call has the same changes.
+    async fn refresh(
+        &mut self,
+        api: &Api,
+        skips: &dyn Fn(&Subject) -> bool,
+    ) -> Result<Option<BTreeSet<Subject>>, Failure> {
+        let (mut cursor, mut changed) = (self.cursor.clone(), BTreeSet::new());
+        loop {
+            let call = calls::changes(Some(&cursor)).with("limit", 1_000);
+            let response = api.respond(&call).await?;
+            if matches!(response.status().as_u16(), 404 | 410) {
+                return Ok(None);
+            }
+            let page = api.read(&call, &response)?;
+            for change in page.changes.iter().filter(|change| !IGNORED.iter().any(|kind| is(change, kind))) {
+                let Some(subject) = self.only_subject(change) else { return Ok(None) };
+                changed.extend(Some(subject).filter(|subject| !skips(subject)));
+            }
+            cursor = page.cursor;
+            if page.position >= page.latest {
+                break;
+            }
+        }
+        one_subject::read_into(api, &changed, &mut self.inventory).await?;
+        self.cursor = cursor;
+        Ok(Some(changed))
+    }
+
+    /// The first subject of a context also makes its record.
+    fn only_subject(&self, change: &Change) -> Option<Subject> {
+        let subject = Subject::parse(change.subject.as_deref()?);
+        let context = subject.context();
+        let is_known =
+            context.is_default() || self.inventory.setting(SettingKind::Context, &scope_of(context)).is_some();
+        (is_known && !subject.is_context() && !is(change, "associations")).then_some(subject)
+    }
+}
+
+fn is(change: &Change, kind: &str) -> bool {
+    change.kind.strip_prefix("registrar.").is_some_and(|outcome| outcome.starts_with(kind))
+}

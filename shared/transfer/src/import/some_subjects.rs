@@ -1,0 +1,222 @@
+//! The import of some subjects, for exporters. It plans and writes as a watch does, and reads nothing else of either registry.
+
+use super::journal::{Journal, Mark};
+use super::mapping::Mapping;
+use super::preflight::{ImportPlan, Preflight};
+use super::texts::{self, Texts};
+use super::writer;
+use crate::api::Api;
+use crate::finding::Finding;
+use crate::inventory::{Inventory, SettingKind, shown};
+use crate::soundness;
+use crate::sources::one_subject;
+use crate::version::VersionKey;
+use http::{Method, StatusCode};
+use registrar_client::calls::{self, Setting};
+use registrar_client::{Call, Failure, Transport};
+use registrar_model::{NamePattern, Subject};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A round of removals, one of writes, and one for the soft-deleted versions that those writes have dropped; and one to spare.
+const ROUNDS: usize = 4;
+/// No version has this number, so it stands for the configuration.
+const CONFIG: u32 = 0;
+
+/// By version of a subject, the checksums of the values that a copy may have left on the target.
+pub type Marks = BTreeMap<u32, BTreeSet<String>>;
+
+/// Where the marks are kept, by the subject's name on the source.
+pub trait MarkStore {
+    /// Reads the marks of a subject.
+    fn load(&self, subject: &Subject) -> impl Future<Output = Result<Marks, Failure>>;
+
+    /// Replaces them, durably.
+    fn save(&self, subject: &Subject, old: &Marks, new: &Marks) -> impl Future<Output = Result<(), Failure>>;
+}
+
+/// Makes some subjects of a target agree with a source, and leaves them in IMPORT. It changes and deletes only what it has written
+/// or found equal. After a crash at any point, the same call finishes the work.
+pub struct SubjectCopy<'a, M> {
+    /// The registry that is read. It must not follow aliases.
+    pub source: &'a Api,
+    /// The registry that is written.
+    pub target: &'a Api,
+    /// Gives the name of a subject on the target. No two subjects may get the same.
+    pub rename: &'a dyn Fn(&Subject) -> Subject,
+    /// What this copy has written before.
+    pub marks: &'a M,
+}
+
+/// One subject of a copy.
+struct Copied {
+    source: Subject,
+    target: Subject,
+    marks: Marks,
+}
+
+impl<M: MarkStore> SubjectCopy<'_, M> {
+    /// Copies versions, states, deletes and configurations of the subjects and of all that they refer to. Returns the conflicts, by
+    /// the names on the source. The other subjects are copied.
+    pub async fn run(&self, subjects: &BTreeSet<Subject>) -> Result<BTreeMap<Subject, String>, Failure> {
+        let (source, subjects) = self.read_source(subjects).await?;
+        let load = async |subject: Subject| {
+            Ok(Copied { marks: self.marks.load(&subject).await?, target: (self.rename)(&subject), source: subject })
+        };
+        let mut copied = self.source.workers.each("reading", subjects, load).await?;
+        // A subject that has neither versions nor copies is none of this copy's business, whatever the target has under its name.
+        copied.retain(|one| source.has_versions(&one.source) || !one.marks.is_empty());
+        let exactly = |subject: &Subject| NamePattern::Exactly(shown(subject));
+        let rename = copied.iter().map(|one| (exactly(&one.source), exactly(&one.target))).collect();
+        let mapping = Mapping { rename, ..Mapping::default() };
+        let mut source = mapping.apply(source)?;
+        let mut refused = Vec::new();
+        for round in 0..=ROUNDS {
+            let target = self.read_target(&copied).await?;
+            let (plan, journal) = self.plan(&mut source, &target, &copied, &mapping, &refused).await?;
+            self.save_marks(&mut copied, &journal, [&source, &target]).await?;
+            if plan.changes() == 0 {
+                return Ok(conflicts(&plan, &copied));
+            } else if round == ROUNDS {
+                break;
+            } else if plan.removals.is_empty() {
+                refused.extend(Box::pin(writer::write(self.target, &plan, &source)).await?);
+            } else {
+                writer::remove(self.target, &plan, &target).await?;
+            }
+        }
+        Err(self.target.fault("it does not keep what is written; it may lack states of versions, or rule sets"))
+    }
+
+    /// Returns the subjects and all that they refer to. Of their settings only the configuration is copied, and no alias, which
+    /// would hide the versions on the target.
+    async fn read_source(&self, subjects: &BTreeSet<Subject>) -> Result<(Inventory, BTreeSet<Subject>), Failure> {
+        let (mut source, mut read, mut next) = (Inventory::default(), BTreeSet::new(), subjects.clone());
+        while !next.is_empty() {
+            one_subject::read_into(self.source, &next, &mut source).await?;
+            read.append(&mut next);
+            let targets = source.versions.iter().flat_map(|(key, version)| version.content.targets(key));
+            next = targets.map(|key| key.subject).filter(|subject| !read.contains(subject)).collect();
+        }
+        let mut settings = std::mem::take(&mut source.settings);
+        settings.retain(|(kind, subject), value| {
+            let Some(config) = value.as_object_mut().filter(|_| *kind == SettingKind::Config) else { return false };
+            config.remove("alias");
+            !config.is_empty() && source.has_versions(subject)
+        });
+        Ok((Inventory { settings, ..source }, read))
+    }
+
+    async fn read_target(&self, copied: &[Copied]) -> Result<Inventory, Failure> {
+        let read = async |subject| {
+            let mut part = one_subject::read(self.target, subject).await?;
+            if part.has_versions(subject) && part.own_mode(subject).is_none() {
+                let in_force =
+                    self.target.find(calls::setting(Setting::Mode, subject).flag("defaultToGlobal", true)).await?;
+                in_force
+                    .map_or(Ok(()), |answer| part.set(SettingKind::Mode, subject.clone(), answer["mode"].clone()))?;
+            }
+            Ok((subject, part))
+        };
+        let mut target = Inventory::default();
+        for (subject, part) in self.target.workers.each("reading", copied.iter().map(|one| &one.target), read).await? {
+            one_subject::replace(&mut target, subject, part);
+        }
+        texts::canonicalize_foreign(&mut target);
+        Ok(target)
+    }
+
+    async fn plan(
+        &self,
+        source: &mut Inventory,
+        target: &Inventory,
+        copied: &[Copied],
+        mapping: &Mapping,
+        refused: &[Finding],
+    ) -> Result<(ImportPlan, Journal), Failure> {
+        let mut faults = [&soundness::check(source), refused].concat();
+        faults.extend(self.settle_texts(source, target).await?);
+        let source = &*source;
+        let preflight = |can_undelete| {
+            let mut journal = restored(copied, target);
+            let plan =
+                Preflight { source, target, mapping, journal: &mut journal, follows: true, can_undelete }.plan(&faults);
+            (plan, journal)
+        };
+        let planned = preflight(true);
+        Ok(match planned.0.undeletes.first() {
+            Some(key) if !writer::can_undelete(self.target, key).await? => preflight(false),
+            _ => planned,
+        })
+    }
+
+    /// Gives the texts that the target lacks the form in which it will store them. The others need no parser.
+    async fn settle_texts(&self, source: &mut Inventory, target: &Inventory) -> Result<Vec<Finding>, Failure> {
+        let differing = source
+            .versions
+            .iter()
+            .filter(|(key, wanted)| target.versions.get(key).is_none_or(|found| found.content != wanted.content));
+        let keys: Vec<_> = differing.map(|(key, _)| key.clone()).collect();
+        let settle = |source: &mut Inventory, may_be_verbatim| {
+            source.verbatim.clear();
+            let texts = Texts { accepts_new_guids: true, may_be_verbatim, may_be_normalized: true };
+            keys.iter().filter_map(|key| texts.settle_version(source, key).err()).collect()
+        };
+        let faults = settle(source, true);
+        // Only a registry with this route, which takes only POST, can store a text that is not its canonical form.
+        let probe = Call::<()>::new(Method::GET, "/x/restore", None);
+        if source.verbatim.is_empty() || self.target.respond(&probe).await?.status() == StatusCode::METHOD_NOT_ALLOWED {
+            return Ok(faults);
+        }
+        Ok(settle(source, false))
+    }
+
+    /// The marks are written before the calls that they describe.
+    async fn save_marks(
+        &self,
+        copied: &mut [Copied],
+        journal: &Journal,
+        sides: [&Inventory; 2],
+    ) -> Result<(), Failure> {
+        let save = async |one: &mut Copied| {
+            let numbers = sides.iter().flat_map(|side| side.versions_of(&one.target)).map(|(key, _)| key.number);
+            let marks = numbers.chain([CONFIG]).map(|number| (number, journal.checksums(&mark(&one.target, number))));
+            let marks: Marks = marks.filter(|(_, checksums)| !checksums.is_empty()).collect();
+            if marks != one.marks {
+                self.marks.save(&one.source, &one.marks, &marks).await?;
+                one.marks = marks;
+            }
+            Ok(())
+        };
+        self.source.workers.each("noting", copied, save).await.map(drop)
+    }
+}
+
+fn mark(subject: &Subject, number: u32) -> Mark {
+    match number {
+        CONFIG => Mark::setting(&(SettingKind::Config, subject.clone()), None),
+        number => Mark::version(&VersionKey::new(subject, number), None),
+    }
+}
+
+/// What the target lacks has no mark, so it is written again: that overwrites nothing.
+fn restored(copied: &[Copied], target: &Inventory) -> Journal {
+    let mut journal = Journal::default();
+    for Copied { target: subject, marks, .. } in copied {
+        let is_there = |number| match number {
+            CONFIG => target.setting(SettingKind::Config, subject).is_some(),
+            number => target.versions.contains_key(&VersionKey::new(subject, number)),
+        };
+        for (number, checksums) in marks.iter().filter(|(number, _)| is_there(**number)) {
+            journal.restore(mark(subject, *number), checksums);
+        }
+    }
+    journal
+}
+
+fn conflicts(plan: &ImportPlan, copied: &[Copied]) -> BTreeMap<Subject, String> {
+    let first = |one: &Copied| {
+        let conflict = plan.conflicts.iter().find(|conflict| conflict.subject == one.target)?;
+        Some((one.source.clone(), conflict.to_string()))
+    };
+    copied.iter().filter_map(first).collect()
+}

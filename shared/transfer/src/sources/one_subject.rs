@@ -1,0 +1,71 @@
+//! Reads one subject of a registry, for a copy that knows what has changed.
+
+use super::server::read_subject;
+use crate::api::Api;
+use crate::inventory::{Inventory, SettingKind, shown};
+use crate::version::NamedVersion;
+use registrar_client::{Failure, Transport, Whole, calls};
+use registrar_model::Subject;
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::BTreeSet;
+
+/// The list also has the subjects whose names only begin so, and a small first page wastes little on them.
+const FIRST_PAGE: usize = 16;
+const LARGEST_PAGE: usize = 256;
+
+/// Brings these subjects of an inventory up to date. After a failure it is unchanged.
+pub(crate) async fn read_into(
+    api: &Api,
+    subjects: &BTreeSet<Subject>,
+    inventory: &mut Inventory,
+) -> Result<(), Failure> {
+    let one = async |subject| Ok((subject, read(api, subject).await?));
+    for (subject, part) in api.workers.each("reading", subjects, one).await? {
+        replace(inventory, subject, part);
+    }
+    Ok(())
+}
+
+/// Replaces the versions, configuration and mode that an inventory has of a subject.
+pub(crate) fn replace(inventory: &mut Inventory, subject: &Subject, part: Inventory) {
+    let old: Vec<_> = inventory.versions_of(subject).map(|(key, _)| key.clone()).collect();
+    for key in &old {
+        inventory.versions.remove(key);
+    }
+    for kind in [SettingKind::Config, SettingKind::Mode] {
+        inventory.settings.remove(&(kind, subject.clone()));
+    }
+    inventory.settings.extend(part.settings);
+    for (key, version) in part.versions {
+        inventory.insert(key, version);
+    }
+}
+
+/// Reads the versions, configuration and mode of a subject.
+pub(crate) async fn read(api: &Api, subject: &Subject) -> Result<Inventory, Failure> {
+    let listed = listed(api, subject).await?;
+    Box::pin(read_subject(api, subject, &listed)).await
+}
+
+/// Returns what `GET /schemas` shows of a subject. That only saves calls, so a refusal ends the list and is no failure.
+async fn listed(api: &Api, subject: &Subject) -> Result<Inventory, Failure> {
+    let (mut listed, mut limit) = (Inventory::default(), FIRST_PAGE);
+    loop {
+        let known = listed.versions.len();
+        let call = calls::schemas().flag("deleted", true).with("subjectPrefix", shown(subject));
+        let response = api.respond(&call.with("offset", known).with("limit", limit)).await?;
+        let entries: Vec<Value> = serde_json::from_slice(response.body()).unwrap_or_default();
+        for named in
+            entries.into_iter().filter_map(|entry| Whole::deserialize(entry).and_then(NamedVersion::answered).ok())
+        {
+            if named.key().subject == *subject {
+                listed.insert(named.key(), named.stored);
+            }
+        }
+        if listed.versions.len() < known + limit {
+            return Ok(listed);
+        }
+        limit = LARGEST_PAGE.min(4 * limit);
+    }
+}
