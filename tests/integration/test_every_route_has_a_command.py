@@ -55,6 +55,10 @@ SESSION = [
     ("audit --from 2020", 2), ("auth explain --action readServer", "allowed"), ("stats", "subjects"),
     ("changes on", "is on"), ("watch --once", ""), ("webhooks list", "DEAD LETTERS"), ("webhooks dead-letters none", 4),
     ("webhooks resend none", 4), ("webhooks forget none", 4),
+    ("exporters create copy --to DESTINATION --subject none", "created"), ("exporters list", "copy"), ("exporters get copy", "AUTO"),
+    ("exporters pause copy", "paused"), ("exporters update copy --to-context eu", "changed"), ("exporters reset copy", "reset"),
+    ("exporters config copy --to DESTINATION", "changed"), ("exporters resume copy", "resumed"), ("exporters delete copy", "deleted"),
+    ("usage orders", "LAST FETCHED"),
     ("keys list", "admin"), ("keys create --principal ci", "rk_"), ("keys rotate KEY", "rk_"), ("keys revoke KEY", ""),
     ("export --bundle all.jsonl", ""), ("delete cart", "soft-deleted"),
 ]
@@ -80,10 +84,11 @@ def test_every_route_has_a_command_or_a_reason(serve, registrar, tmp_path):
         (tmp_path / name).write_bytes(text.encode())
     key = registrar("keys", "create", "--data", "data", "--principal", "admin", "--role", "administrator").stdout.strip()
     settings = {"REGISTRAR_REQUEST_LOG": "true", "REGISTRAR_SELF_APPROVAL": "true", "REGISTRAR_CODECS": "true",
-                "REGISTRAR_LOCAL_KMS_SECRET": "made up for this test, and long enough"}
+                "REGISTRAR_LOCAL_KMS_SECRET": "made up for this test, and long enough", "REGISTRAR_USAGE": "true"}
+    settings["REGISTRAR_EXPORTER_DESTINATIONS"] = destination = serve().url
     with (tmp_path / "log").open("w") as log:
         server = serve("--data", tmp_path / "data", "--log-format", "json", env=settings, log=log)
-    env, known = {"SCHEMA_REGISTRY_URL": server.url, "REGISTRAR_API_KEY": key}, {}
+    env, known = {"SCHEMA_REGISTRY_URL": server.url, "REGISTRAR_API_KEY": key}, {"DESTINATION": destination}
     for line, expected in SESSION:
         done = registrar(*(known.get(word, word) for word in shlex.split(line)), env=env)
         if isinstance(expected, int):

@@ -6,7 +6,7 @@ use crate::help::online;
 use crate::output::{Output, date_time, facts, plain, table};
 use clap::{Args, Subcommand};
 use registrar_client::{Call, RegistryClient, Transport, calls};
-use registrar_identity::read_secret_file;
+use registrar_identity::read_secret_text;
 use serde_json::{Map, Value, json};
 use std::path::PathBuf;
 
@@ -161,8 +161,7 @@ impl Settings {
     fn read(&self) -> Result<Map<String, Value>, Failure> {
         let mut settings = Map::new();
         if let Some(path) = &self.config_file {
-            let text =
-                String::from_utf8(read_secret_file(path)?).map_err(|_| format!("{} is not UTF-8", path.display()))?;
+            let text = read_secret_text(path)?;
             let lines =
                 text.lines().map(str::trim).zip(1..).filter(|(line, _)| !line.is_empty() && !line.starts_with('#'));
             for (line, number) in lines {
