@@ -75,7 +75,7 @@ def test_by_default_it_only_reads(serve, doctor, front):
     server, methods = serve(), set()
     status, checks = doctor(front(lambda method, *rest: methods.add(method) or forward(server, method, *rest)))
     assert (status, methods) == (0, {"GET"})
-    assert statuses(checks, "ok") == ["reachability", "registry", "rights", "paths", "read latency"]
+    assert statuses(checks, "ok") == ["reachability", "registry", "paths", "read latency"]
     assert statuses(checks, "warning") == ["credentials"]
 
 
@@ -98,7 +98,7 @@ def test_tls_credentials_and_roles(serve, doctor, registrar, tmp_path):
     status, checks = doctor(url, "--ca-file", "ca.pem")
     assert (status, statuses(checks, "failed")) == (5, ["credentials"]) and "keys create" in checks["credentials"]["likelyCause"]
     status, checks = doctor(url, "--ca-file", "ca.pem", "--write", env=keys["developer"])
-    assert (status, statuses(checks, "failed")) == (5, ["writes"]) and "may read, register;" in checks["rights"]["detail"]
+    assert (status, statuses(checks, "failed")) == (5, ["writes"]) and "may read, register;" in checks["permissions"]["detail"]
     status, checks = doctor(url, "--ca-file", "ca.pem", "--write", env=keys["operator"])
     assert (status, statuses(checks, "ok")) == (0, list(checks)), checks
 

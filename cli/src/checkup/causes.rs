@@ -13,7 +13,7 @@ pub(super) const FRONT_DECODES: &str = "the front: it decodes or rewrites paths,
 pub(super) const NO_REGISTRY: &str =
     "the URL: it leads to something that is no schema registry; check its stage or base path";
 const TABLE: &str = "the role or the region: the server cannot use its table; its log says whether the table is missing in that \
-     region or its role lacks a right";
+     region or its role lacks a permission";
 /// The most characters of a body that a report quotes.
 const QUOTED: usize = 300;
 
@@ -83,7 +83,7 @@ fn of_registry(status: u16, code: u64) -> &'static str {
         (401, _) => {
             "the credentials: there are none, or the key is revoked or from another table; `registrar keys create --table` makes one"
         }
-        (403, _) => "the role: the principal lacks a right; `registrar auth explain` says which",
+        (403, _) => "the role: the principal lacks a permission; `registrar auth explain` says which",
         (_, 42205) | (405, _) => "the mode or the region: the registry is read-only, or this is a replica",
         (_, 42261) => "a content rule: it applies to the scratch context too; `registrar rules list` shows it",
         (413, _) | (_, 42209) => "a limit of the server: REGISTRAR_MAX_BODY_BYTES or REGISTRAR_MAX_SCHEMA_BYTES",

@@ -4,12 +4,23 @@ use super::causes::{NO_REGISTRY, refused, unanswered};
 use super::report::Problem;
 use bytes::Bytes;
 use http::{Request, Response};
-use registrar_client::{Call, RegistryClient, Transport, is_unknown_route};
+use registrar_access::Action;
+use registrar_api::Explanation;
+use registrar_client::{Call, RegistryClient, Transport, calls, is_unknown_route};
 use serde::de::DeserializeOwned;
 use std::time::{Duration, Instant};
 
 /// How often a call is repeated for its median.
 const REPETITIONS: usize = 9;
+
+/// What a registry says about the rights of the caller.
+pub(super) enum Rights {
+    /// It is no registrar.
+    Unknown,
+    /// It needs no authentication, so everything is allowed.
+    Unchecked,
+    Judged(Explanation<'static>),
+}
 
 pub(super) struct Probe<'a> {
     client: &'a RegistryClient,
@@ -41,6 +52,16 @@ impl<'a> Probe<'a> {
     pub(super) async fn optional<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Problem> {
         let response = self.respond(&call).await?;
         if is_unknown_route(&response) { Ok(None) } else { self.read(&call, &response).map(Some) }
+    }
+
+    pub(super) async fn rights(&self, action: Action, resource: &str) -> Result<Rights, Problem> {
+        match self.optional(calls::explain(action.name()).with("resource", resource)).await {
+            Ok(verdict) => Ok(verdict.map_or(Rights::Unknown, Rights::Judged)),
+            Err(problem) if problem.code == Some(40301) && problem.seen.ends_with("(REGISTRAR_ACCESS)") => {
+                Ok(Rights::Unchecked)
+            }
+            Err(problem) => Err(problem),
+        }
     }
 
     pub(super) fn read<T: DeserializeOwned>(&self, call: &Call<T>, response: &Response<Bytes>) -> Result<T, Problem> {

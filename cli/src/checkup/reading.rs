@@ -1,7 +1,7 @@
 //! The checks that change nothing.
 
 use super::causes::{CERTIFICATE, FRONT_DECODES};
-use super::probe::{Probe, millis};
+use super::probe::{Probe, Rights, millis};
 use super::report::{Outcome, Problem, Report};
 use crate::failure::Exit;
 use http::Uri;
@@ -17,6 +17,9 @@ const RIGHTS: [(Action, &str); 4] = [
     (Action::UpdateConfig, "change settings"),
     (Action::ManageKeys, "manage keys"),
 ];
+
+/// A subject that only a grant on the whole registry or on the default context covers.
+const ANY_SUBJECT: &str = "registrar-doctor";
 
 /// Every registry has this call, and it needs the storage and the credentials.
 fn cheapest() -> Call<Vec<String>> {
@@ -41,7 +44,7 @@ pub(super) async fn check(probe: &Probe<'_>, report: &mut Report) -> bool {
     }
     report.note("registry", Outcome::Passed("it reads its storage".to_owned()));
     report.add("credentials", credentials(probe).await);
-    report.add("rights", rights(probe).await);
+    report.add("permissions", rights(probe).await);
     report.add("paths", paths(probe).await);
     report.add("read latency", latency(probe, first).await);
     true
@@ -60,22 +63,22 @@ fn tls(urls: &str) -> Outcome {
 }
 
 async fn credentials(probe: &Probe<'_>) -> Result<Outcome, Problem> {
-    Ok(match probe.optional(calls::explain(Action::RegisterSchema.name())).await? {
-        None => {
+    Ok(match probe.rights(Action::ReadServer, "").await? {
+        Rights::Unknown => {
             Outcome::Passed("the registry accepts the request; it is no registrar, so it names no principal".to_owned())
         }
-        Some(verdict) if verdict.principal == "anonymous" && verdict.allowed => {
+        Rights::Unchecked => {
             Outcome::Warning("none are needed, so everybody who reaches the URL can change the registry".to_owned())
         }
-        Some(verdict) => Outcome::Passed(format!("the principal is {}", verdict.principal)),
+        Rights::Judged(verdict) => Outcome::Passed(format!("the principal is {}", verdict.principal)),
     })
 }
 
 async fn rights(probe: &Probe<'_>) -> Result<Outcome, Problem> {
     let (mut roles, mut allowed) = (Vec::new(), Vec::new());
     for (action, words) in RIGHTS {
-        let Some(verdict) = probe.optional(calls::explain(action.name())).await? else {
-            return Ok(Outcome::LeftOut("only a registrar explains them".to_owned()));
+        let Rights::Judged(verdict) = probe.rights(action, ANY_SUBJECT).await? else {
+            return Ok(Outcome::LeftOut("only a registrar that requires authentication explains them".to_owned()));
         };
         allowed.extend(verdict.allowed.then_some(words));
         roles = verdict.roles;
@@ -83,7 +86,7 @@ async fn rights(probe: &Probe<'_>) -> Result<Outcome, Problem> {
     let roles = if roles.is_empty() { String::new() } else { format!("; its roles are {}", roles.join(", ")) };
     Ok(match (allowed.is_empty(), roles.is_empty()) {
         (true, true) => Outcome::Warning("the principal has no role; `registrar policy grant` gives it one".to_owned()),
-        (true, false) => Outcome::Passed(format!("the principal has rights on a part of the registry{roles}")),
+        (true, false) => Outcome::Passed(format!("the principal has permissions on a part of the registry{roles}")),
         (false, _) => Outcome::Passed(format!("the principal may {}{roles}", allowed.join(", "))),
     })
 }
@@ -99,7 +102,7 @@ async fn paths(probe: &Probe<'_>) -> Result<Outcome, Problem> {
             Ok(Outcome::LeftOut("the registry's errors do not name the subject".to_owned()))
         }
         Err(problem) if problem.code == Some(40301) => {
-            Ok(Outcome::LeftOut("it needs the right to read every subject".to_owned()))
+            Ok(Outcome::LeftOut("it needs the permission to read every subject".to_owned()))
         }
         Err(problem) if problem.exit == Exit::Unavailable => Err(problem),
         Err(problem) => Err(Problem::wrong(format!("for the subject {name}: {}", problem.seen), FRONT_DECODES)),

@@ -1,7 +1,7 @@
 //! The checks that register schemas, in a context of their own that is removed afterwards.
 
 use super::causes::{FRONT_DECODES, refused};
-use super::probe::{Probe, millis};
+use super::probe::{Probe, Rights, millis};
 use super::report::{Outcome, Problem, Report};
 use crate::failure::Exit;
 use bytes::Bytes;
@@ -75,8 +75,7 @@ impl Scratch<'_> {
             (Action::DeletePermanently, &subject),
             (Action::ChangeContext, &context),
         ] {
-            let verdict = self.probe.optional(calls::explain(action.name()).with("resource", resource)).await?;
-            if verdict.is_some_and(|verdict| !verdict.allowed) {
+            if matches!(self.probe.rights(action, resource).await?, Rights::Judged(verdict) if !verdict.allowed) {
                 let seen = format!("nothing is written, because the principal lacks {}", action.name());
                 return Err(Problem { exit: Exit::Denied, ..Problem::wrong(seen, ROLE) });
             }
