@@ -51,7 +51,7 @@ SESSION = [
     ("deks delete l s --permanent --yes", "permanently"),
     ("policy set policy.json", "key:ann"), ("policy grant key:bob 'developer=orders-*'", "developer=orders-*"),
     ("policy cedar policies.cedar", "key:bob"), ("policy revoke key:ann viewer", "salary"), ("policy revoke key:ann viewer", 4),
-    ("policy get", "key:bob"), ("audit --subject orders --limit 1", "modeDeleted"), ("audit --from 2020-01-31 --limit 2", "keyCreated"),
+    ("policy get", "key:bob"), ("audit --subject orders --limit 1", "dekUndeleted"), ("audit --from 2020-01-31 --limit 2", "keyCreated"),
     ("audit --from 2020", 2), ("auth explain --action readServer", "allowed"), ("stats", "subjects"),
     ("changes on", "is on"), ("watch --once", ""), ("webhooks list", "DEAD LETTERS"), ("webhooks dead-letters none", 4),
     ("webhooks resend none", 4), ("webhooks forget none", 4),

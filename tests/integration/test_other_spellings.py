@@ -82,6 +82,11 @@ def test_a_key_goes_into_the_header_of_the_profile(registrar, tmp_path):
         server.shutdown()
 
 
+def test_a_route_that_is_off_is_not_taken_for_another_product(serve, registrar):
+    done = registrar("search", "a", "--url", serve(env={"REGISTRAR_SEARCH": "false"}).url)
+    assert done.returncode == 7 and "REGISTRAR_SEARCH" in done.stderr
+
+
 def test_counters_prefix_and_buckets(serve):
     port = free_port()
     env = {"REGISTRAR_METRICS_PREFIX": "schemas", "REGISTRAR_METRICS_BUCKETS": "0.5, 20"}

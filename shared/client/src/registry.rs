@@ -45,7 +45,7 @@ impl RegistryClient {
         call: &Call<T>,
         response: &Response<Bytes>,
     ) -> Result<T, Failure> {
-        if is_unknown_route(response) { Err(needs_registrar(&call.path)) } else { self.read(call, response) }
+        if is_unknown_route(response) { Err(needs_registrar(&call.path, response)) } else { self.read(call, response) }
     }
 
     /// Sends a request with headers of the caller's choice. Its URI is a path.
@@ -86,7 +86,7 @@ impl Transport for RegistryClient {
 
     fn refused(&self, _: &Method, path: &str, response: &Response<Bytes>) -> Failure {
         if path.starts_with("/x/") && is_unknown_route(response) {
-            return needs_registrar(path);
+            return needs_registrar(path, response);
         }
         let status = response.status();
         let exit = match status.as_u16() {
@@ -117,7 +117,12 @@ impl Transport for RegistryClient {
     }
 }
 
-fn needs_registrar(path: &str) -> Failure {
+fn needs_registrar(path: &str, response: &Response<Bytes>) -> Failure {
+    // A registrar names the setting that has turned a route off.
+    let error = serde_json::from_slice::<ErrorBody>(response.body()).ok();
+    if let Some(error) = error.filter(|error| error.message.contains("(REGISTRAR_")) {
+        return Exit::NeedsRegistrar.because(plain(&error.message.into()));
+    }
     let route = path.split('?').next().unwrap_or(path);
     Exit::NeedsRegistrar.because(format!("this command needs a registrar; the server has no {route}"))
 }
@@ -126,9 +131,11 @@ fn lacks(member: &str) -> Failure {
     format!("the answer has no {member}; check the URL").into()
 }
 
-/// Tells a missing route from a missing subject, whose error code has five digits, and from a missing key.
+/// Tells a missing route from a missing subject, whose error code has five digits, and from a missing key or context.
 pub fn is_unknown_route(response: &Response<Bytes>) -> bool {
-    let is_about_a_resource = |error: ErrorBody| error.error_code >= 10_000 || error.message == "No key has this id";
+    let is_about_a_resource = |ErrorBody { error_code, message }| {
+        error_code >= 10_000 || message == "No key has this id" || message.starts_with("Context '")
+    };
     matches!(response.status().as_u16(), 404 | 405 | 501)
         && !serde_json::from_slice(response.body()).is_ok_and(is_about_a_resource)
 }
