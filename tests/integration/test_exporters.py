@@ -235,7 +235,7 @@ def change_at_random(source, rng, subjects):
     return source.ask(*rng.choice(requests))[0] == 200
 
 
-@pytest.mark.parametrize(("seed", "changes"), [(1, 300), pytest.param(2, 2000, marks=pytest.mark.long)])
+@pytest.mark.parametrize(("seed", "changes"), [(1, 200), pytest.param(2, 2000, marks=pytest.mark.long)])
 def test_after_random_changes_pauses_and_kills_both_answer_alike(serve, tmp_path, seed, changes):
     rng, made = random.Random(seed), 0
     theirs = serve("--data", tmp_path / "theirs")

@@ -71,7 +71,7 @@ def test_the_web_ui_and_the_commands_warn_of_recent_use_and_are_no_use_themselve
     quiet.register("idle", "int")
     registry.register("busy", "string")
     assert "No fetch is recorded" in registry.page("version?subject=idle")
-    assert registrar("export", "all.bundle", "--url", server.url).returncode == 0
+    assert registrar("export", "--bundle", "all.bundle", "--url", server.url).returncode == 0
     assert registrar("verify", "--url", server.url).returncode == 0
     flushed(registry)
     assert "Last fetched on" in registry.page("version?subject=busy")

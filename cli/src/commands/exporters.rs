@@ -114,7 +114,7 @@ impl Exporters {
                 output.show(&exporter, &format!("{members}\n\n{}", shown_settings(&exporter["config"])))
             }
             ExportersCommand::Status(Named { name }) => {
-                let status = client.call(calls::exporter_status(&name).whole()).await?.json;
+                let status = client.call(calls::exporter_status(&name).read_as::<Value>()).await?;
                 output.show(&status, &facts(&status, ["name", "state", "offset", "lag", "trace"]))
             }
             ExportersCommand::Update(exporter) => {
