@@ -61,6 +61,7 @@ def test_a_dump_needs_the_name_of_the_table(registrar):
     "sep=;\nOrders;;\n;;\nColumn Name;Data Type;Required\nid;bigint;TRUE\n;;\ntotal;decimal(10,2);FALSE\n;;\n",
     "Column Name,Data Type,Allow Nulls\nid,bigint,\ntotal,decimal(10,2),x\n",
     "id\tbigint\tNO\tPRI\ntotal\tdecimal(10,2)\tYES\t\n",
+    "```csv\nname,type,null\nid,bigint,no\ntotal,decimal(10,2),yes\n```\n",
     "id,bigint not null\ntotal,decimal(10,2)\n",
     "Column|Type|Collation|Nullable\nid|bigint||not null\ntotal|numeric(10,2)||\n(2 rows)\n",
     "| Name | Type | Nullable |\n|---|:--|---|\n| id | bigint | no |\n| total | decimal(10, 2) | yes |\n",

@@ -62,6 +62,17 @@ def test_schemas_and_messages(save, serve, registrar):
                                                          .replace("long", "Order"))))
 
 
+def test_projects_bundles_and_skip_lists(save, serve, registrar):
+    source, target = ({"SCHEMA_REGISTRY_URL": serve().url} for _ in range(2))
+    save("tree/order.avsc", AVRO)
+    out(registrar("push", "--config", save("tree/registrar.toml", '# Büro\nroots = ["."]\n'), env=source))
+    out(registrar("register", "left-out", "tree/order.avsc", env=source))
+    bundle = save("bundle.jsonl", out(registrar("export", "--bundle", "-", env=source)))
+    out(registrar("import", "--from-bundle", bundle, "--skip-file", save("skip", "left-out\n# Müll\n"), env=target))
+    [copied] = out(registrar("subjects", env=target)).split()
+    assert json.loads(out(registrar("get", copied, env=target))) == json.loads(AVRO) and copied != "left-out"
+
+
 def test_samples_and_tables(save, registrar):
     for words in ([save("s.jsonl", '{"id": 1}\n{"id": 2}\n')], ["--columns", save("t.csv", "name;type;null;doc\nid;bigint;no;Größe\n")],
                   ["--columns", save("t.sql", "-- Größe\ncreate table t (id bigint not null);\n")]):
@@ -84,7 +95,7 @@ def test_settings(save, serve):
 
 def test_issuers_and_their_secrets(save, serve):
     secret = "0123456789abcdef" * 2
-    issuers = [{"issuer": "https://idp.example", "audience": "registry", "secretFile": save("secret", secret + "\n")}]
+    issuers = [{"name": "idp", "issuer": "https://idp.example", "audience": "registry", "secretFile": save("secret", secret + "\n")}]
     server = serve(env={"REGISTRAR_ISSUERS_FILE": save("issuers.json", json.dumps(issuers) + "\n"), "REGISTRAR_GRANTS": '{"*": ["viewer"]}'})
 
     def part(data):

@@ -97,7 +97,7 @@ impl Watch {
         let mut out = io::stdout().lock();
         for (at, change) in typed.changes.iter().enumerate().filter(|(_, change)| self.wants(change)) {
             match self.flags.server.output {
-                Output::Json => writeln!(out, "{}", json["changes"][at])?,
+                Output::Json => writeln!(out, "{}", registrar_text::printable(&json["changes"][at].to_string()))?,
                 Output::Table => writeln!(out, "{}", lines([describe(change)]))?,
             }
         }

@@ -94,6 +94,8 @@ fn write_bundle(path: &Path, text: &str) -> Result<(), String> {
         return files::replace(path, text);
     }
     let mut out = std::io::stdout().lock();
+    // The checksum is of the exact text, which only a terminal does not get.
+    let text = if std::io::IsTerminal::is_terminal(&out) { registrar_text::printable(text) } else { text.into() };
     out.write_all(text.as_bytes()).and_then(|()| out.flush()).map_err(files::at(Path::new("stdout")))
 }
 

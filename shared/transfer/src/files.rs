@@ -21,6 +21,11 @@ pub(crate) fn read(path: &Path) -> Result<String, String> {
     registrar_text::read(path, comments, MAX_BYTES).map_err(at(path))
 }
 
+/// Reads a list in which `#` begins a comment.
+pub(crate) fn read_list(path: &Path) -> Result<String, String> {
+    registrar_text::read(path, Comments::Hash, MAX_BYTES).map_err(at(path))
+}
+
 /// Returns whether a path is `-`, which stands for stdin or stdout.
 pub(crate) fn is_stream(path: &Path) -> bool {
     path == Path::new("-")

@@ -62,7 +62,11 @@ fn separated(text: &str, delimiter: u8, lines_above: usize) -> Result<Vec<Row>, 
         let record = record.map_err(|error| error.to_string())?;
         let line = record.position().map_or(Ok(1), |place| usize::try_from(place.line())).unwrap_or_default();
         let cells: Vec<String> = record.iter().map(str::to_owned).collect();
-        if cells.iter().any(|cell| !cell.is_empty()) && !cells[0].starts_with('#') && !is_count(&cells[0]) {
+        if cells.iter().any(|cell| !cell.is_empty())
+            && !cells[0].starts_with('#')
+            && !cells[0].starts_with("```")
+            && !is_count(&cells[0])
+        {
             rows.push(Row { line: lines_above + line, cells });
         }
     }
