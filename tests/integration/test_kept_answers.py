@@ -160,5 +160,6 @@ def test_a_rolling_upgrade_under_load_fails_no_request_and_fences_the_old_progra
         warm(wire)
         warm(wire)
         proxy.calls.clear()
-        assert (wire.get(PROBES[0]).status, proxy.calls, wire.get("/subjects/s/versions").json) == (200, ["GetItem"], [1])
+        assert (wire.get(PROBES[0]).status, proxy.calls) == (200, ["GetItem"])
+        assert wire.get("/subjects/s/versions").json == [1]
     assert registrar("verify", *place).returncode == 0
