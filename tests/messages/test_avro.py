@@ -6,6 +6,7 @@ import itertools
 import json
 import math
 import random
+import re
 import struct
 
 import extremes
@@ -137,12 +138,16 @@ def test_generated_schemas_agree_with_fastavro(registry, seed):
     compare(registry, generated(random.Random(seed), itertools.count()), seed)
 
 
+def without_comments(text):
+    return re.sub(r'("(?:[^"\\]|\\.)*")|//[^\n]*|/\*.*?\*/', lambda found: found[1] or "", text, flags=re.S)
+
+
 def test_real_schemas_agree_with_fastavro(registry, real):
     paths = sorted([*real.glob("datagen/*.avro"), *real.glob("avro/schemas/*.avsc")])
     assert len(paths) > 40
     for path in extremes.sample(paths, 4):
         print(path)
-        compare(registry, json.loads(path.read_text()), 0)
+        compare(registry, json.loads(without_comments(path.read_text())), 0)
 
 
 def test_decimals_are_the_numbers_that_fastavro_reads(registry):

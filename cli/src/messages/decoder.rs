@@ -163,7 +163,7 @@ impl<'a> Decoder<'a> {
     /// Returns how far the message at the start of `bytes` reaches; `None` if more bytes are needed.
     pub(crate) fn extent(&mut self, bytes: &[u8], is_all: bool) -> Result<Option<Extent>, Failure> {
         let Some(opened) = self.open(bytes, None, false)? else {
-            return if is_all { Err(too_short()) } else { Ok(None) };
+            return if is_all { Err(too_short(bytes)) } else { Ok(None) };
         };
         if let Content::Glue(glue::Opened { rest: Some(rest), .. }) = opened.content {
             return Ok(Some(Extent::Ends { rest }));
@@ -259,7 +259,8 @@ impl<'a> Decoder<'a> {
         self.checked(key, |decoder| {
             let text = match decoder.flags.key_format {
                 KeyFormat::Auto if names_schema => {
-                    let opened = decoder.open(bytes, key.header, true).map_err(hint)?.ok_or_else(too_short)?;
+                    let opened =
+                        decoder.open(bytes, key.header, true).map_err(hint)?.ok_or_else(|| too_short(bytes))?;
                     return decoder.content(&opened, None).map(drop).map_err(hint);
                 }
                 KeyFormat::Hex => Cow::Owned(hex::print(bytes)),
@@ -278,7 +279,7 @@ impl<'a> Decoder<'a> {
         };
         let opened = match record.schema {
             Some(schema) => Opened { schema: Rc::clone(schema), content: Content::Frame(Frame::datum(bytes)) },
-            None => self.open(bytes, record.value.header, false)?.ok_or_else(too_short)?,
+            None => self.open(bytes, record.value.header, false)?.ok_or_else(|| too_short(bytes))?,
         };
         let reader = self.flags.reader.as_ref().map(|source| self.catalog.reader(source, opened.schema.schema_type));
         let (reader, start) = (reader.transpose()?, self.out.0.len());
@@ -316,7 +317,10 @@ impl<'a> Decoder<'a> {
     }
 }
 
-fn too_short() -> Failure {
+fn too_short(bytes: &[u8]) -> Failure {
+    if bytes.first() == Some(&glue::MAGIC) {
+        return unfit("the frame of AWS Glue is cut off");
+    }
     unfit("the message is too short to name a schema")
 }
 
