@@ -9,14 +9,14 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from serve.process import binary  # noqa: E402
+from serve.process import binary, clean_env  # noqa: E402
 
 SAMPLE = '{"id": 21, "note": "rush", "paid": true, "lines": [{"sku": "a", "price": 1.5}]}\n'
 
 
 def measure(samples: Path) -> tuple[float, float]:
     """Returns peak memory in MB, and seconds of processor time."""
-    with subprocess.Popen([binary(), "infer", samples], stdout=subprocess.DEVNULL) as process:
+    with subprocess.Popen([binary(), "infer", samples], env=clean_env(), stdout=subprocess.DEVNULL) as process:
         _, status, usage = os.wait4(process.pid, 0)
     if status != 0:
         sys.exit("infer failed")
