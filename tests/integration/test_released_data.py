@@ -63,7 +63,7 @@ def unpacked(release, name, tmp_path):
 
 
 def test_each_release_has_its_archive():
-    assert {"7d27e7c", "f71c3dc"} <= set(RELEASES)
+    assert {"7d27e7c", "f71c3dc", "5cf9062"} <= set(RELEASES)
 
 
 @pytest.mark.parametrize("release", RELEASES)
