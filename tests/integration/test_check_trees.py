@@ -6,8 +6,8 @@ import re
 import fastavro
 import pytest
 import yaml
-from schema_trees import MONEY, SHOP, closed, commit, git, record, said, write
 
+from schema_trees import MONEY, SHOP, closed, commit, git, record, said, write
 from serve.paths import ROOT
 
 OLD, NEW = record("shop.Order", id="long", note="string"), record("shop.Order", id="string", note="string")
@@ -30,7 +30,7 @@ CHANGES = {
     "a move from outside": ({"t/a.avsc": OLD}, {"t/a.avsc": None, "s/b.avsc": NEW}, 3, "against git:main:t/a.avsc"),
     "a moved message": ({"s/a.proto": MONEY}, {"s/a.proto": None, "s/b.proto": MONEY.replace("int64", "bytes")}, 3, "b.proto:4:"),
     "a move without names": ({"s/a.json": closed(a={"type": "string"}, b={"type": "string"})},
-                             {"s/a.json": None, "s/x/b.json": closed(a={"type": "null"}, b={"type": "string"})}, 3, "b.json:6:"),
+                             {"s/a.json": None, "s/x/b.json": closed(a={"type": "null"}, b={"type": "string"})}, 3, 'b.json:5: "a": {'),
     "a move into IDL": ({"s/a.avsc": record("Refund", id="string")}, {"s/a.avsc": None, "s/a.avdl": IDL}, 3, "a.avdl:3: long id;"),
     "a swap": ({"s/a.avsc": OLD, "s/b.avsc": record("B")}, {"s/b.avsc": OLD, "s/a.avsc": record("B")}, 0, "compatible"),
     "one subject": ({"s/a.avsc": OLD, "registrar.toml": BY_TOPIC}, {"s/a.avsc": None, "s/b.avsc": record("B")}, 3, "NAME_MISMATCH"),
@@ -51,6 +51,8 @@ CHANGES = {
     "other files": ({"s/a.avsc": OLD, ".gitignore": "target\n"},
                     {"s/package.json": {"name": "s", "type": "module"}, "s/examples/a.json": {"type": "object", "required": 1},
                      "s/target/a.avsc": "{", "s/compose.yaml": "services: {}", "s/a.avsc.orig": "{"}, 0, "package.json"),
+    "an import that git ignores": ({"s/b.proto": BILL, "deps/acme/money.proto": MONEY, ".gitignore": "deps",
+                                    "registrar.toml": 'include = ["deps"]'}, {}, 0, "b.proto: compatible"),
     "an escape in a $ref": ({"s/a.json": closed(a={"$ref": "my%20b.json"}), "s/my b.json": {"type": "string"}}, {}, 0, "a.json: compatible"),
 }
 

@@ -14,6 +14,7 @@ from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegis
 from confluent_kafka.schema_registry.avro import AvroSerializer
 from confluent_kafka.schema_registry.json_schema import JSONSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
+
 from schema_trees import MONEY, ORDER, SHOP, closed, protoc, record, said, write
 
 ROOTS = ("proto", "avro", "json")
@@ -197,6 +198,20 @@ def test_what_is_pulled_works_as_it_is(online, tmp_path):
     write(out, {"bills-value.avsc": "mine"})
     assert "--replace" in said(online("pull", "bills-value", "--to", "out"), 1) and (out / "bills-value.avsc").read_text() == "mine"
     said(online("pull", "bills-value", "--to", "out", "--replace"))
+
+
+@pytest.mark.parametrize("draft", ["http://json-schema.org/draft-07/schema#", "https://json-schema.org/draft/2020-12/schema"])
+def test_a_pulled_schema_needs_no_network_for_references_by_url(online, tmp_path, draft):
+    def document(name, **properties):
+        return closed(**properties) | {"$schema": draft, "$id": f"https://shop.invalid/{name}"}
+
+    write(tmp_path, {"s/a.json": document("a", b={"$ref": "https://shop.invalid/x/b"}), "s/b.json": document("x/b", c={"$ref": "c"}),
+                     "s/c.json": document("x/c", d={"type": "string"})})
+    said(online("push", "s"))
+    said(online("pull", "a.json", "--to", "out"))
+    schema = json.loads((tmp_path / "out/a.json").read_text())
+    validator = jsonschema.validators.validator_for(schema)(schema, registry=referencing.Registry())
+    assert [validator.is_valid({"b": {"c": {"d": value}}}) for value in ("x", 1)] == [True, False]
 
 
 @pytest.mark.parametrize("name", ["../up.proto", "a/../../up.proto", "{tmp}/up.proto", ".git/up.proto", "link/up.proto", "..\\\\up.proto"])

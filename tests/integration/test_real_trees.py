@@ -6,7 +6,9 @@ import re
 import shutil
 
 import pytest
+
 from schema_trees import commit, git, protoc, said, write
+from serve.http_client import Http
 
 BY_FILE = '[[subjects]]\nfiles = "*"\nsubject = "{stem}"'
 # Avro's files define the same types many times, and some are invalid on purpose.
@@ -24,6 +26,11 @@ subject = "{path}-{record}"
 """
 
 
+def allow_any_letters(online):
+    """One of Avro's files has Cyrillic names, which a registry refuses by default."""
+    assert Http(online.url).put("/config", {"validateNewSchemas": False}).status == 200
+
+
 def pushed(online, *words):
     done = online("push", *words, "--output=json")
     said(done)
@@ -35,6 +42,8 @@ def pushed(online, *words):
 ], ids=lambda value: value if isinstance(value, str) and value.isalpha() else "")
 def test_a_collection_is_pushed_by_one_command(online, shared, tmp_path, name, config, files):
     write(tmp_path, {"registrar.toml": config.replace("{real}", str(shared / "real"))})
+    if name == "avro":
+        allow_any_letters(online)
     plan = pushed(online, shared / "real" / name)["plan"]
     assert len({step["file"].split("#")[0] for step in plan if step["written"]}) == files
     assert pushed(online, shared / "real" / name)["changes"] == 0
@@ -46,11 +55,13 @@ def test_a_collection_is_pushed_by_one_command(online, shared, tmp_path, name, c
 
 def test_idl_gives_what_the_reader_of_avro_gives(online, shared):
     idl = shared / "real/avro/idl"
+    allow_any_letters(online)
     outputs = {"schema_syntax_schema": "schema_syntax.avsc", "status_schema": "status.avsc"}
     compared = 0
     for source in sorted((idl / "input").glob("*.avdl")):
         output = idl / "output" / outputs.get(source.stem, source.stem + ".avpr")
-        for name, expected in standing_alone(json.loads(output.read_text(encoding="utf-8"))):
+        whole = json.loads(output.read_text(encoding="utf-8"))
+        for name, expected in standing_alone({"protocol": "", "types": whole} if isinstance(whole, list) else whole):
             subject = f"s{compared}"
             done = online("register", subject, f"{source}#{name}" if name else source, "-I", idl / "putOnClassPath")
             if f"has no type {name}" in done.stderr and "import " in source.read_text(encoding="utf-8"):

@@ -221,11 +221,11 @@ impl Import {
     }
 }
 
-fn own_url(schema: &SchemaText) -> Option<&str> {
+pub(crate) fn own_url(schema: &SchemaText) -> Option<&str> {
     schema.links.defined.first().map(String::as_str).filter(|id| id.contains("://"))
 }
 
-fn relative_to(base: &str, written: &str) -> String {
+pub(crate) fn relative_to(base: &str, written: &str) -> String {
     match base.rsplit_once('/') {
         Some((folder, _)) if !written.contains(':') => {
             let (scheme, folder) = folder.split_at(folder.find("://").map_or(0, |end| end + "://".len()));

@@ -4,6 +4,7 @@
 //! schemas, `imports` links them, and `project` is `registrar.toml`. [`review`] compares them with earlier versions, [`push`]
 //! registers them, and [`pull`] writes registered ones as files.
 
+mod bundle;
 mod git;
 mod imports;
 mod init;

@@ -1,5 +1,7 @@
 //! Registered schemas with their references as files that other tools can use.
 
+use crate::bundle::bundled;
+use crate::imports::{own_url, relative_to};
 use crate::input::Syntax;
 use crate::registered;
 use crate::text::{LinkedSchema, SchemaText};
@@ -44,6 +46,8 @@ pub struct Pull<'a> {
 /// A schema with the path that its user needs it at.
 struct Wanted {
     path: PathBuf,
+    /// The URL that a `$ref` to it resolves to, if any.
+    url: Option<String>,
     subject: Subject,
     version: String,
 }
@@ -101,10 +105,11 @@ impl<'a> Pull<'a> {
 
     /// Reads a version, or `latest`, with all that it refers to.
     pub async fn add(&mut self, subject: &str, version: &str) -> Result<(), Failure> {
-        let top = Wanted { path: PathBuf::new(), subject: Subject::parse(subject), version: version.to_owned() };
+        let top =
+            Wanted { path: PathBuf::new(), url: None, subject: Subject::parse(subject), version: version.to_owned() };
         let (mut waiting, mut found, mut seen) = (vec![top], Vec::new(), HashSet::new());
-        let (mut language, mut folder) = (SchemaType::Avro, PathBuf::new());
-        while let Some(Wanted { mut path, subject, version }) = waiting.pop() {
+        let (mut language, mut folder, mut by_url) = (SchemaType::Avro, PathBuf::new(), BTreeMap::new());
+        while let Some(Wanted { mut path, url, subject, version }) = waiting.pop() {
             if found.len() == MAX_FILES {
                 return Err(format!("the schema refers to more than {MAX_FILES} others").into());
             }
@@ -127,19 +132,26 @@ impl<'a> Pull<'a> {
                     path = path.file_name().unwrap_or_default().into();
                 }
             }
+            by_url.extend(url.clone().map(|url| (url, own.text.clone())));
+            let base = url.as_deref().or(own_url(&own));
             for one in references.iter().cloned().map(Reference::from) {
+                let url = base.map_or_else(|| one.name.clone(), |base| relative_to(base, &one.name));
                 let wanted = Wanted {
                     path: path_of(&path, &own, &one.name),
+                    url: Some(url).filter(|url| language == SchemaType::Json && url.contains("://")),
                     subject: one.target(subject.context()),
                     version: one.version.to_string(),
                 };
                 // The first use of a name decides in the registry, but a `$ref` of one name may mean two files.
-                if seen.insert(wanted.path.clone()) {
+                if seen.insert((wanted.path.clone(), wanted.url.clone())) {
                     waiting.push(wanted);
                 }
             }
             let text = self.file_text(own, &subject, references).await?;
             found.push((path, Pulled { file: String::new(), source, text }));
+        }
+        if let Some((_, top)) = found.first_mut().filter(|_| !by_url.is_empty()) {
+            top.text = format!("{}\n", indented(&bundled(&top.text, &by_url)?).trim_end());
         }
         self.place(found, language, folder)
     }

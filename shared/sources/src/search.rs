@@ -187,7 +187,7 @@ impl Search {
     /// Returns no schemas if the revision lacks the path.
     pub fn at_revision(&self, revision: &str, path: &Path) -> Result<SchemaSet, Failure> {
         let repository = Repository::around(&real_path(path)?)?;
-        let tree = FileTree::Git { repository: &repository, blobs: repository.files(revision)? };
+        let tree = self.tree_at(&repository, revision, &[path.to_owned()])?;
         self.linked(self.list(&tree, &format!("git:{revision}:"), path)?)
     }
 
@@ -198,7 +198,7 @@ impl Search {
         revision: &str,
         paths: &[PathBuf],
     ) -> Result<SchemaSet, Failure> {
-        let (tree, mut all) = (FileTree::Git { repository, blobs: repository.files(revision)? }, SchemaSet::default());
+        let (tree, mut all) = (self.tree_at(repository, revision, paths)?, SchemaSet::default());
         for path in paths {
             all.absorb(path, self.linked(self.list(&tree, &format!("git:{revision}:"), path)?)?)?;
         }
@@ -212,7 +212,7 @@ impl Search {
         revision: &str,
         set: &mut SchemaSet,
     ) -> Result<(), Failure> {
-        let (tree, top) = (FileTree::Git { repository, blobs: repository.files(revision)? }, &repository.top);
+        let (tree, top) = (self.tree_at(repository, revision, &[])?, &repository.top);
         let mut reader = self.reader(&tree, &format!("git:{revision}:"), Path::new(""), top)?;
         let has_vanished =
             |file: &PathBuf| Syntax::of(file).is_some() && !file.exists() && !self.project.excludes(file, top);
@@ -225,6 +225,24 @@ impl Search {
             }
         }
         Ok(())
+    }
+
+    /// A folder with one of the `asked` paths never comes from the disk, since a file would then be its own earlier version.
+    fn tree_at<'a>(
+        &self,
+        repository: &'a Repository,
+        revision: &str,
+        asked: &[PathBuf],
+    ) -> Result<FileTree<'a>, Failure> {
+        let (blobs, mut untracked) = (repository.files(revision)?, Vec::new());
+        let asked = asked.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
+        for folder in self.include.iter().chain(self.project.include()) {
+            let folder = real_path(folder)?;
+            if !blobs.keys().chain(&asked).any(|file| file.starts_with(&folder)) {
+                untracked.push(folder);
+            }
+        }
+        Ok(FileTree::Git { repository, blobs, untracked })
     }
 
     fn reader<'a>(

@@ -17,6 +17,8 @@ pub(crate) enum FileTree<'a> {
     Git {
         repository: &'a Repository,
         blobs: BTreeMap<PathBuf, Blob>,
+        /// The included folders that the revision lacks, such as submodules and downloads. They are read from the disk too.
+        untracked: Vec<PathBuf>,
     },
 }
 
@@ -29,7 +31,8 @@ pub(crate) enum Content {
 impl FileTree<'_> {
     fn revision_of(&self, path: &Path) -> Option<(&Repository, &BTreeMap<PathBuf, Blob>)> {
         match self {
-            Self::Git { repository, blobs } if path.starts_with(&repository.top) => Some((*repository, blobs)),
+            Self::Git { untracked, .. } if untracked.iter().any(|folder| path.starts_with(folder)) => None,
+            Self::Git { repository, blobs, .. } if path.starts_with(&repository.top) => Some((*repository, blobs)),
             _ => None,
         }
     }

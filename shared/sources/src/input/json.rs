@@ -7,7 +7,7 @@ pub(crate) fn read(text: &str) -> Result<Json, String> {
     Json::parse(text, JsonSyntax { comments: true, non_finite: true }).map_err(|error| error.to_string())
 }
 
-pub(super) fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     let mut json = String::new();
     write_string(text, &mut json);
     json
@@ -17,7 +17,7 @@ pub(super) fn list(items: impl IntoIterator<Item = String>) -> String {
     format!("[{}]", Vec::from_iter(items).join(","))
 }
 
-pub(super) fn object(members: impl IntoIterator<Item = (impl AsRef<str>, String)>) -> String {
+pub(crate) fn object(members: impl IntoIterator<Item = (impl AsRef<str>, String)>) -> String {
     let members: Vec<_> = members.into_iter().map(|(name, json)| format!("{}:{json}", quoted(name.as_ref()))).collect();
     format!("{{{}}}", members.join(","))
 }

@@ -199,10 +199,10 @@ impl<'a> Push<'a> {
             self.found(step, version, id);
             return Ok(());
         }
-        match unit.schema.validated() {
-            Err(why) => step.refuse(SchemaReport::invalid(&unit.schema.own, &why)),
-            Ok(_) if step.latest.is_none() => {}
-            Ok(_) => {
+        match self.fault(unit, &subject).await? {
+            Some(why) => step.refuse(SchemaReport::invalid(&unit.schema.own, &why)),
+            None if step.latest.is_none() => {}
+            None => {
                 let check = SubjectCheck {
                     client: self.client,
                     subject: &subject,
@@ -215,6 +215,14 @@ impl<'a> Push<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Returns why a subject would not take a schema as valid. Its configuration can turn the strict rules off.
+    async fn fault(&self, unit: &Unit, subject: &str) -> Result<Option<String>, Failure> {
+        let Err(why) = unit.schema.validated() else { return Ok(None) };
+        let is_readable = unit.schema.parsed().is_ok_and(|one| one.validate(false).is_ok());
+        let is_lenient = is_readable && registered::config(self.client, subject).await?["validateNewSchemas"] == false;
+        Ok((!is_lenient).then_some(why))
     }
 
     fn found(&self, step: &mut Step, version: u32, id: u32) {
