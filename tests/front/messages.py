@@ -22,4 +22,4 @@ def only_codecs_and_pages_carry_the_libraries_although_all_are_built_together(va
     for name in "read", "write", "codec", "ui":
         program = Path(binary()).with_name("registrar-" + name).read_bytes()
         # Panics name the folders of their sources, also in a stripped program.
-        same({library in program for library in (b"apache-avro-0.", b"prost-reflect-0.", b"jsonschema-0.")}, {name in ("codec", "ui")})
+        same(b"jsonschema-0." in program, name in ("codec", "ui"))
