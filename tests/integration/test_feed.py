@@ -84,7 +84,7 @@ def test_callers_see_what_they_may_read(serve, registrar, tmp_path):
         register(wire, subject, headers=admin)
         assert wire.put(f"/config/{subject}", {"compatibility": "NONE"}, headers=admin).status == 200
     for method, path, body in [("POST", "/x/keys", {"principal": "spare"}), ("PUT", "/x/policy", {"grants": {}}),
-                               ("POST", "/dek-registry/v1/keks", {"name": "k", "kmsType": "aws-kms", "kmsKeyId": "id"})]:
+                               ("POST", "/dek-registry/v1/keks", {"name": "k", "kmsType": "other", "kmsKeyId": "id"})]:
         assert wire.send(method, path, body, admin).status == 200
     of_orders = {("registered", "orders-value"), ("configChanged", "orders-value")}
     of_subjects = of_orders | {("registered", "wages-value"), ("configChanged", "wages-value")}
@@ -138,13 +138,15 @@ def test_the_switch_binds_a_process_that_started_before_it(serve, dynamodb):
     earlier = Http(serve(*place).url)
     later = Http(serve(*place, env=ON).url)
     # This change reads no settings, so only the condition of its commit can tell it of the switch.
-    assert earlier.post("/dek-registry/v1/keks", {"name": "k", "kmsType": "aws-kms", "kmsKeyId": "id"}).status == 200
+    assert earlier.post("/dek-registry/v1/keks", {"name": "k", "kmsType": "other", "kmsKeyId": "id"}).status == 200
     register(earlier, "a")
     assert set(read(later)) == {("kekCreated", None), ("registered", "a")}
 
 
 def test_layout_2_is_refused_until_the_upgrade(serve, registrar, dynamodb, tmp_path):
-    archive.load_table(dynamodb, "feed-layout", (archive.unpack("f71c3dc", tmp_path) / "table.jsonl").read_text())
+    items = (archive.unpack("f71c3dc", tmp_path) / "table.jsonl").read_text().splitlines()
+    of_layout = [item for item in items if json.loads(item)["pk"]["S"].startswith(("META", "CFG//"))]
+    archive.load_table(dynamodb, "feed-layout", "\n".join(of_layout))
     (tmp_path / "keys").write_text(contents.METADATA_KEY)
     place = ("--table", "feed-layout", "--endpoint", dynamodb)
     flags = (*place, "--access", "anonymous", "--key-file", tmp_path / "keys")
