@@ -10,6 +10,17 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
+/// Members that only background work fills, of which the service alone has none. `tests/integration` shows them.
+const OF_BACKGROUND_WORK: [&str; 7] = [
+    "DeadLetter.",
+    "ExporterStatus.lag",
+    "ExporterStatus.trace",
+    "SchemaUser.",
+    "SubjectUsage.since",
+    "VersionUsage.lastDay",
+    "Webhook.",
+];
+
 /// The document, and the parts of it that the cases have shown.
 struct Document {
     json: Value,
@@ -122,7 +133,8 @@ impl Document {
             }
         }
         let missing = Schemas::new(&self.json).answered().difference(&self.members).cloned().collect::<Vec<_>>();
-        unshown.extend(missing);
+        unshown
+            .extend(missing.into_iter().filter(|name| !OF_BACKGROUND_WORK.iter().any(|start| name.starts_with(start))));
         unshown.iter().map(|what| format!("no case shows {what}")).collect()
     }
 }
