@@ -1,4 +1,6 @@
 """The life of a stack of template.yaml, by the real SAM CLI and under the template's own roles. The tests run in their order."""
+import shlex
+
 import botocore.exceptions
 import pytest
 
@@ -34,6 +36,10 @@ def test_confluent_kafka_works_with_the_first_key_in_each_format(stack):
 def test_names_and_compressed_responses_pass_the_gateway_unchanged(stack):
     clients.check_names(stack.url, stack.key)
     clients.check_gzip(stack.url, stack.admin)
+
+
+def test_the_printed_doctor_command_passes(stack):
+    stack.cloud.run(*shlex.split(stack.outputs["DoctorCommand"]), env={"REGISTRAR_API_KEY": stack.key})
 
 
 def test_the_codec_function_decodes_for_a_key(stack):
