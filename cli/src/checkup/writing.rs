@@ -8,7 +8,7 @@ use bytes::Bytes;
 use flate2::read::GzDecoder;
 use futures_util::future::join_all;
 use http::Request;
-use http::header::{ACCEPT_ENCODING, CONTENT_ENCODING};
+use http::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING};
 use registrar_access::Action;
 use registrar_api::RegisterSchemaResponse;
 use registrar_client::calls;
@@ -173,6 +173,8 @@ impl Scratch<'_> {
         let doc = "This text can be compressed. ".repeat(500);
         self.register("gzip", &doc).await?;
         let request = Request::get(calls::version(self.named("gzip"), 1).path).header(ACCEPT_ENCODING, "gzip");
+        // A REST API chooses by this header whether it passes a binary response on.
+        let request = request.header(ACCEPT, "application/json");
         let request =
             request.body(Bytes::new()).map_err(|error| Problem::wrong(error.to_string(), "a fault of this program"))?;
         let response = self.probe.exchange(request).await?;
