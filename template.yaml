@@ -6,7 +6,8 @@ Description: >-
 
 Metadata:
   # W1100 says that CloudFormation reads no YAML merges. `sam build` writes them out.
-  cfn-lint: { config: { ignore_checks: [W1100] } }
+  # W1030 says that StreamArn may be empty where it is used. A rule excludes that.
+  cfn-lint: { config: { ignore_checks: [W1100, W1030] } }
 
 # A number that is part of a version has its default in quotes: SAM gives 512 and "512" different ids.
 Parameters:
