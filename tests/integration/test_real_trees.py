@@ -38,7 +38,7 @@ def pushed(online, *words):
 
 
 @pytest.mark.parametrize("name, config, files", [
-    ("opentelemetry", "", 11), ("googleapis", "", 85), ("datagen", BY_FILE, 38), ("schemastore", "", 58), ("avro", AVRO, 60),
+    ("opentelemetry", "", 11), ("googleapis", "", 85), ("datagen", BY_FILE, 38), ("schemastore", "", 58), ("avro", AVRO, 62),
 ], ids=lambda value: value if isinstance(value, str) and value.isalpha() else "")
 def test_a_collection_is_pushed_by_one_command(online, shared, tmp_path, name, config, files):
     write(tmp_path, {"registrar.toml": config.replace("{real}", str(shared / "real"))})
