@@ -20,6 +20,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version, disable_nagle_algorithm = "HTTP/1.1", True
     server: CountingProxy
 
+    def handle(self) -> None:
+        # A server that gives up a call, or is killed, closes its connection.
+        with contextlib.suppress(ConnectionError):
+            super().handle()
+
     def do_POST(self) -> None:
         self.server.calls.append(self.headers["X-Amz-Target"].split(".")[-1])
         with contextlib.closing(http.client.HTTPConnection(self.server.upstream, timeout=60)) as connection:
