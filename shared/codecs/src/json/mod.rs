@@ -149,7 +149,7 @@ impl Drop for JsonCodec {
 /// Reads a schema. A `$schema` that names no draft is left out, since the library would fetch it.
 fn document(text: &str) -> Result<Value> {
     let mut schema = schema_json(text)?;
-    spelling::standardize(&mut schema, false);
+    spelling::standardize(&mut schema, false)?;
     if Draft::Draft7.detect(&schema) == Draft::Unknown
         && let Some(members) = schema.as_object_mut()
     {

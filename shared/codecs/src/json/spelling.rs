@@ -2,7 +2,9 @@
 
 use super::BASE;
 use super::pattern::with_plain_escapes;
+use crate::error::{CodecError, Result};
 use serde_json::{Map, Value, json};
+use std::collections::HashSet;
 
 /// Keywords whose values are data.
 const DATA: [&str; 4] = ["const", "default", "enum", "examples"];
@@ -11,11 +13,11 @@ const NAMED: [&str; 6] =
     ["$defs", "definitions", "dependencies", "dependentSchemas", "patternProperties", "properties"];
 
 /// Rewrites a schema, or a list of schemas, with all below it. `is_in_urn` says that the id around it has no path.
-pub(super) fn standardize(value: &mut Value, is_in_urn: bool) {
+pub(super) fn standardize(value: &mut Value, is_in_urn: bool) -> Result<()> {
     match value {
         Value::Object(keywords) => standardize_keywords(keywords, is_in_urn),
-        Value::Array(schemas) => schemas.iter_mut().for_each(|schema| standardize(schema, is_in_urn)),
-        _ => {}
+        Value::Array(schemas) => schemas.iter_mut().try_for_each(|schema| standardize(schema, is_in_urn)),
+        _ => Ok(()),
     }
 }
 
@@ -35,7 +37,7 @@ fn after_scheme(uri: &str) -> Option<&str> {
     uri.split_once(':').filter(|(scheme, _)| !scheme.contains(['/', '#', '?'])).map(|(_, rest)| rest)
 }
 
-fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) {
+fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) -> Result<()> {
     keywords.retain(|keyword, value| !is_ignored(keyword, value));
     let id =
         keywords.get("$id").or_else(|| keywords.get("id")).and_then(Value::as_str).filter(|id| !id.starts_with('#'));
@@ -59,13 +61,22 @@ fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) {
                     match schema.as_bool().filter(|_| keyword == "dependencies") {
                         // Draft-04 has no booleans as schemas.
                         Some(holds) => *schema = if holds { json!({}) } else { json!({ "not": {} }) },
-                        None => standardize(schema, is_in_urn),
+                        None => standardize(schema, is_in_urn)?,
                     }
                 }
             }
-            (_, value) => standardize(value, is_in_urn),
+            // The library relies on the meta-schema for these two: it counts the names that it finds, and it divides.
+            ("required", Value::Array(names)) => {
+                let mut seen = HashSet::new();
+                names.retain(|name| seen.insert(name.to_string()));
+            }
+            ("multipleOf", Value::Number(number)) if number.as_f64().is_some_and(|divisor| divisor <= 0.0) => {
+                return Err(CodecError::of_schema(format_args!("multipleOf is {number}, and must be above zero")));
+            }
+            (_, value) => standardize(value, is_in_urn)?,
         }
     }
+    Ok(())
 }
 
 /// Percent-encodes what a URI cannot have.

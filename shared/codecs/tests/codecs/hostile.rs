@@ -40,7 +40,7 @@ fn hostile_bytes_meet_a_limit() {
             (Avro, LIST, vec![2; 1_000_000], "64 levels"),
             (Avro, r#"{"type":"record","name":"R","fields":[{"name":"r","type":"R"}]}"#, vec![], "64 levels"),
             (Avro, "\"string\"", huge.clone(), "no message holds the length"),
-            (Avro, NULLS, huge, "250000 values"),
+            (Avro, NULLS, [&[2], &huge[..]].concat(), "250000 values"),
             (Avro, NULLS, [2, 0xfe, 0x7f, 0].repeat(100_000), "250000 values"),
             (Avro, "\"int\"", vec![0; MAX_MESSAGE_BYTES + 1], "more than 4194304 bytes"),
             (Protobuf, TREE, nested(5000, vec![], |inner| field(1, &inner)), "64 levels"),
