@@ -28,7 +28,7 @@ from serve.process import Serve, binary, clean_env
 MADE_UP_AWS = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": "us-east-1", "AWS_EC2_METADATA_DISABLED": "true"}
 READS = {name: rows.READS[name] for name in ("by-id", "latest")}
 # moto takes long for each registration.
-SUBJECTS_IN_A_TABLE = 64
+SUBJECTS_IN_A_TABLE = 32
 # Longer than an epoch takes to settle.
 SETTLING_SECONDS = 2.1
 # Allows for the noise of two short samples.
@@ -43,8 +43,9 @@ def cpu(caller: Caller, request: rows.Request, keys: list[str], seconds: float, 
 
 
 def warm(caller: Caller, keys: list[str]) -> None:
+    """Over one connection, because moto takes one call at a time and a crowd of cold requests would time out."""
     for request in READS.values():
-        sample(caller, request, keys, "once", CONNECTIONS)
+        sample(caller, request, keys, "once", 1)
 
 
 def bare_server(cleanup: contextlib.ExitStack, like: Caller, keys: list[str]) -> Caller:
