@@ -26,6 +26,7 @@ fn is_ignored(keyword: &str, value: &Value) -> bool {
     match keyword {
         "$schema" => value.is_null(),
         "format" | "contentEncoding" | "contentMediaType" => !value.is_string() && !value.is_object(),
+        "minLength" | "minItems" | "minProperties" => value.as_i64().is_some_and(i64::is_negative),
         // Draft 3 has this flag in the property.
         "required" => value == false,
         _ => false,
