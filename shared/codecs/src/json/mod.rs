@@ -195,6 +195,13 @@ struct References(Vec<NamedText>);
 impl Retrieve for References {
     /// The library has resolved the name against the referrer's `$id`, so the longest name at the end of `uri` is meant.
     fn retrieve(&self, uri: &Uri<String>) -> std::result::Result<Value, Box<dyn std::error::Error + Send + Sync>> {
+        // The library has only the meta-schema of the schema's own draft at hand.
+        match uri.as_str().split_once("://json-schema.org/").map(|(_, path)| path) {
+            Some("draft-04/schema") => return Ok(Value::clone(&referencing::meta::DRAFT4)),
+            Some("draft-06/schema") => return Ok(Value::clone(&referencing::meta::DRAFT6)),
+            Some("draft-07/schema") => return Ok(Value::clone(&referencing::meta::DRAFT7)),
+            _ => {}
+        }
         let unmatched = |reference: &NamedText| {
             let name = reference.name.trim_start_matches(['.', '/']).trim_end_matches('#');
             uri.as_str().strip_suffix(name).filter(|base| base.is_empty() || base.ends_with('/')).map(str::len)
