@@ -127,8 +127,7 @@ fn most_schemas_of_the_vectors_get_an_example_that_encodes_and_decodes() {
         ("avro-protobuf-validity", "input", None, 90),
         ("protobuf-canonical", "input", Some(Protobuf), 85),
         ("protobuf-compat", "reader", Some(Protobuf), 90),
-        // Many of these have a pattern, which an example does not solve.
-        ("json-validity", "input", Some(Json), 80),
+        ("json-validity", "input", Some(Json), 90),
         ("json-compat", "update", Some(Json), 90),
     ] {
         let (codecs, mut made) = (vectors(file, member, language), 0);
