@@ -61,7 +61,7 @@ MAY_USE["registrar"] |= {"registrar-api", "registrar-client", "registrar-transfe
 MAY_USE["registrar-metrics"] = set()
 for measured in ("", "-store", "-dynamodb", "-registry", "-http", "-lambda"):
     MAY_USE["registrar" + measured].add("registrar-metrics")
-MAY_USE["registrar-settings"] = {"registrar-model"}
+MAY_USE["registrar-settings"] = {"registrar-metrics", "registrar-model"}
 MAY_USE["registrar-server"] = {"registrar-dynamodb", "registrar-embedded", "registrar-formats", "registrar-http", "registrar-http-codecs",
                                "registrar-identity", "registrar-metrics", "registrar-model", "registrar-net", "registrar-pages",
                                "registrar-registry", "registrar-store"}

@@ -86,7 +86,7 @@ fn register(registry: &mut Registry, metric: Metric, values: &Values) -> AnyFami
         MetricKind::Gauge => AnyFamily::Gauges(Family::default()),
         MetricKind::Histogram(usual) => {
             let chosen = values.get(&declared::REGISTRAR_METRICS_BUCKETS);
-            let bounds = if metric == Metric::RequestDuration && !chosen.is_empty() { chosen } else { usual.to_vec() };
+            let bounds = if metric == Metric::RequestDuration { chosen } else { usual.to_vec() };
             AnyFamily::Histograms(Family::new_with_constructor(Buckets(bounds)))
         }
     };

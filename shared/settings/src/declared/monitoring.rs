@@ -35,9 +35,9 @@ settings! {
         print: |prefix| prefix,
     }, read_by(Serve);
 
-    /// The histogram of request durations has buckets with these upper bounds, in place of 14 from 0.0001 to 30.
+    /// The histogram of request durations has buckets with these upper bounds.
     REGISTRAR_METRICS_BUCKETS: Parsed<Vec<f64>> = Parsed {
-        default: Vec::new,
+        default: || registrar_metrics::DURATION_BOUNDS.to_vec(),
         values: "up to 50 rising numbers of seconds above 0, with commas between",
         form: Form::List(Commas::Never),
         parse: buckets,
