@@ -8,6 +8,6 @@ pub(crate) const EXIT_HELP: &str = "Exit status:
   2  bad arguments or settings
   3  a finding: incompatible, different, or against a rule
   4  the subject, version or schema does not exist
-  5  the credentials are refused, or lack the right
+  5  the credentials are refused, or lack the permission
   6  the registry cannot be reached, or fails
   7  the command needs a registrar";

@@ -23,7 +23,7 @@ impl Output {
             Self::Table => writeln!(std::io::stdout(), "{}", printable(text)),
             Self::Json => writeln!(std::io::stdout(), "{}", printable(&format!("{answer:#}"))),
         };
-        written.map_err(|error| format!("cannot print the answer: {error}").into())
+        written.map_err(|error| format!("cannot print the result: {error}").into())
     }
 
     /// Prints names or numbers, one on each line.
@@ -63,7 +63,7 @@ pub(crate) fn write_out(bytes: &[u8]) -> Result<(), Failure> {
 pub(crate) fn write_unescaped(bytes: &[u8]) -> Result<(), Failure> {
     match std::io::stdout().write_all(bytes) {
         Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
-            Err(format!("cannot print the answer: {error}").into())
+            Err(format!("cannot print the result: {error}").into())
         }
         _ => Ok(()),
     }

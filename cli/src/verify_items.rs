@@ -82,12 +82,12 @@ fn text(found: &Verification, recounted: bool, reindexed: Option<usize>) -> Stri
     let mut lines = violations.clone();
     lines.extend(unfinished.iter().map(|work| format!("harmless, a later writer finishes it: {work}")));
     for &gauge in Gauge::ALL.iter().filter(|&&gauge| stored.counts[gauge] != counted[gauge]) {
-        lines.push(format!("census of {}: {} stored, {} counted", gauge.name(), stored.counts[gauge], counted[gauge]));
+        lines.push(format!("count of {}: {} stored, {} counted", gauge.name(), stored.counts[gauge], counted[gauge]));
     }
     if recounted {
-        lines.push("the census has the counted numbers now".to_owned());
+        lines.push("the stored counts are corrected".to_owned());
     } else if violations.is_empty() && (stored.counts != *counted || stored.needs_recount) {
-        lines.push("--recount corrects the census".to_owned());
+        lines.push("--recount corrects the counts".to_owned());
     }
     if hints.missing + hints.stale > 0 {
         let advice = if reindexed.is_some() { "" } else { "; --reindex corrects them" };

@@ -33,7 +33,7 @@ pub(crate) struct ServerFlags {
     ))]
     #[arg(long, global = true, help_heading = HEADING, value_name = "COUNT")]
     retries: Option<String>,
-    /// Form of the answer on stdout
+    /// Form of the result on stdout
     #[arg(long, global = true, help_heading = HEADING, value_name = "FORM", default_value = "table")]
     pub(crate) output: Output,
 }

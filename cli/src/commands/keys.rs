@@ -119,7 +119,7 @@ fn seconds(days: u32) -> u64 {
 }
 
 fn print_key(Whole { typed, json }: &Whole<Key<'_>>, output: Output) -> Result<(), Failure> {
-    output.print(json, &lines([typed.key.as_ref().ok_or("the answer has no key; check the URL")?]))?;
+    output.print(json, &lines([typed.key.as_ref().ok_or("the response has no key; check the URL")?]))?;
     let id = lines([&typed.id]);
     note(&format!(
         "key {id} is shown only this once; for HTTP Basic the user is {id}, the password its last 64 digits"

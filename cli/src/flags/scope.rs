@@ -43,7 +43,7 @@ impl ScopeFlags {
             }
         }
         let answer = in_effect(&client, setting, subject).await?;
-        let names = answer.as_object().ok_or("the answer is no object; check the URL")?.keys();
+        let names = answer.as_object().ok_or("the response is no object; check the URL")?.keys();
         self.server.output.show(&answer, &facts(&answer, names.map(String::as_str)))
     }
 }

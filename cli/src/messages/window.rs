@@ -19,7 +19,7 @@ impl Printer {
         let mut stdout = std::io::stdout().lock();
         let written = stdout.write_all(&self.0).and_then(|()| stdout.flush());
         self.0.clear();
-        Ok(written.map_err(|error| format!("cannot print the answer: {error}"))?)
+        Ok(written.map_err(|error| format!("cannot print the result: {error}"))?)
     }
 
     pub(crate) fn flush_if_full(&mut self) -> Result<(), Failure> {

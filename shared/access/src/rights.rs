@@ -1,4 +1,4 @@
-//! The verdict: roles and own policies together.
+//! The verdict: roles and custom policies together.
 
 use crate::{Action, AuthMethod, Grant, Principal, Resource, Role};
 use registrar_model::{ContextName, NamePattern};

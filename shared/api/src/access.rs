@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 pub struct Key<'a> {
     /// The public part, which is the user of HTTP Basic.
     pub id: Text<'a>,
-    /// The whole key, `rk_<id>_<secret>`, in the answer that makes its secret.
+    /// The whole key, `rk_<id>_<secret>`, in the response that makes its secret.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<Text<'a>>,
     /// The name of the principal, without `key:`.
@@ -24,7 +24,7 @@ pub struct Key<'a> {
     /// The groups of the principal, without `key:`.
     #[serde(default)]
     pub groups: Cow<'a, [String]>,
-    /// The tags of the principal in own policies.
+    /// The tags of the principal in custom policies.
     #[serde(default)]
     pub attributes: Cow<'a, BTreeMap<String, String>>,
     /// What the key is for.
@@ -40,7 +40,7 @@ pub struct Key<'a> {
     pub last_used: Option<u64>,
 }
 
-/// The grants and own policies in the table. Other members are refused.
+/// The grants and custom policies in the table. Other members are refused.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schemars", schemars(extend("required" = [])))]

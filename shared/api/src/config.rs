@@ -55,7 +55,7 @@ pub struct Config<'a> {
     pub override_rule_set: Option<RuleSet<'a>>,
 }
 
-/// Changes of a configuration: a missing member stays as it is, null clears it. In the answer, all members that are set
+/// Changes of a configuration: a missing member stays as it is, null clears it. In the response, all members that are set
 /// after the change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
@@ -115,7 +115,7 @@ pub struct Mode<'a> {
     pub mode: Option<Text<'a>>,
 }
 
-/// The mode to set. The answer repeats the request.
+/// The mode to set. The response repeats the request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schemars", schemars(extend("nullable" = true)))]

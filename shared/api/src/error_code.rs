@@ -25,7 +25,7 @@ pub enum ErrorCode {
     NotFound = 404,
     /// the path exists with other methods; also every write sent to the read function
     MethodNotAllowed = 405,
-    /// `Accept` allows none of the media types of the answer
+    /// `Accept` allows none of the media types of the response
     NotAcceptable = 406,
     /// the request body did not arrive in time
     BodyTimeout = 408,
@@ -39,7 +39,7 @@ pub enum ErrorCode {
     UnsupportedMediaType = 415,
     /// the body is missing
     MissingBody = 422,
-    /// the bodies and answers of current requests use all the memory reserved for them, or the client sends too many
+    /// the bodies and responses of current requests use all the memory reserved for them, or the client sends too many
     /// requests or passwords; try again
     TooManyRequests = 429,
     /// a bug; the log has the cause
@@ -161,7 +161,7 @@ pub enum ErrorCode {
     /// a schema, draft, configuration, description, list of schemas or of content rules is larger than the table or the
     /// settings allow, or a compatibility check takes too many steps; the message names the setting
     ///
-    /// It is also the answer if the table refuses an item or a transaction for its size; the log has the table's
+    /// It is also the response if the table refuses an item or a transaction for its size; the log has the table's
     /// message. On Lambda, any call answers it if its response is too long to be sent, and a write is then not made.
     SchemaTooLarge = 42209,
     /// a rule of the rule set is invalid

@@ -1,4 +1,4 @@
-//! The table of roles against the policies in `infra/policies`, and own policies beside roles.
+//! The table of roles against the policies in `infra/policies`, and custom policies beside roles.
 #![allow(clippy::unwrap_used, reason = "a test")]
 
 use registrar_access::{Action, AuthMethod, Grant, OwnVerdict, Principal, Resource, Rights, Role};

@@ -44,7 +44,7 @@ impl AwsReader {
                 let exit = if failure.cause.is_transient() { Exit::Unavailable } else { Exit::Failed };
                 exit.because(format!("cannot call {}: {}", self.url, reason(&failure)))
             }
-            CallError::NotJson => format!("the answer of {target} is not JSON").into(),
+            CallError::NotJson => format!("the response of {target} is not JSON").into(),
             CallError::Refused(refusal) => {
                 let exit = match refusal.name() {
                     Some("AccessDeniedException") => Exit::Denied,

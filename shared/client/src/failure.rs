@@ -14,7 +14,7 @@ pub enum Exit {
     Finding = 3,
     /// The subject, version or schema does not exist.
     NotFound = 4,
-    /// The credentials are refused, or lack the right.
+    /// The credentials are refused, or lack the permission.
     Denied = 5,
     /// The server cannot be reached, or fails.
     Unavailable = 6,

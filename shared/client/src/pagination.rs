@@ -50,7 +50,7 @@ impl RegistryClient {
                 return Ok(items);
             }
             let Value::Array(page) = self.read(&call, &response)? else {
-                return Err("the answer is no list; check the URL".into());
+                return Err("the response is no list; check the URL".into());
             };
             let known = items.len();
             items.extend(page.into_iter().filter(|item| seen.insert(item.to_string())));

@@ -111,8 +111,8 @@ impl Transport for RegistryClient {
         let why = error.to_string();
         match why.strip_prefix("missing field `").and_then(|rest| rest.split_once('`')) {
             Some((member, _)) => lacks(member),
-            None if error.is_data() => format!("the answer of {path} is not understood: {why}; check the URL").into(),
-            None => "the answer is not JSON; check the URL".into(),
+            None if error.is_data() => format!("the response of {path} is not understood: {why}; check the URL").into(),
+            None => "the response is not JSON; check the URL".into(),
         }
     }
 }
@@ -128,7 +128,7 @@ fn needs_registrar(path: &str, response: &Response<Bytes>) -> Failure {
 }
 
 fn lacks(member: &str) -> Failure {
-    format!("the answer has no {member}; check the URL").into()
+    format!("the response has no {member}; check the URL").into()
 }
 
 /// Tells a missing route from a missing subject, whose error code has five digits, and from a missing key or context.

@@ -98,7 +98,7 @@ impl AwsClient {
             CallError::NoResponse(failure) => {
                 (failure.cause.is_transient(), format!("no answer from {}: {failure}", self.endpoint()))
             }
-            CallError::NotJson => (false, format!("the answer of {} is not JSON", self.endpoint())),
+            CallError::NotJson => (false, format!("the response of {} is not JSON", self.endpoint())),
             CallError::Refused(refusal) => {
                 let name = refusal.name().unwrap_or("no error name");
                 let message = refusal.message.as_deref().unwrap_or("no message");

@@ -1,4 +1,4 @@
-//! The key that signs the sessions of the pages, from Secrets Manager. It is read when a page needs it.
+//! The key that signs the sessions of the web UI, from Secrets Manager. It is read when a page needs it.
 
 use crate::aws::AwsClient;
 use crate::secrets;

@@ -69,7 +69,7 @@ impl Metric {
                 "registrar_request_duration_seconds",
                 Histogram(&DURATION_BOUNDS),
                 &["operation"],
-                "Time from a complete request to its answer",
+                "Time from a complete request to its response",
             ),
             Self::Verdicts => (
                 "registrar_verdicts_total",

@@ -8,7 +8,7 @@ pub enum VersionState {
     /// The state of every new version.
     #[default]
     Enabled,
-    /// The version works as an enabled one, and answers about it have a warning.
+    /// The version works as an enabled one, and responses about it have a warning.
     Deprecated,
     /// The version serves only the readers of records that were written with it.
     Disabled,

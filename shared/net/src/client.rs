@@ -113,7 +113,8 @@ impl HttpsClient {
         match Limited::new(body, self.max_bytes).collect().await {
             Ok(body) => Ok(Response::from_parts(head, body.to_bytes())),
             Err(error) if error.is::<LengthLimitError>() => {
-                Err(Cause::TooLong(head.status).because(format!("the answer is longer than {}", size(self.max_bytes))))
+                Err(Cause::TooLong(head.status)
+                    .because(format!("the response is longer than {}", size(self.max_bytes))))
             }
             Err(error) => Err(Cause::Lost.because(with_causes(&*error))),
         }

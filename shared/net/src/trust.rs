@@ -57,7 +57,7 @@ pub fn aws_bundle(lookup: impl Fn(&str) -> Option<String>) -> Result<Option<(Vec
 
 /// Returns the message for a certificate of an AWS endpoint that is not accepted.
 pub fn bad_aws_certificate(why: &CertificateError) -> String {
-    format!("{BAD_AWS_CERTIFICATE}: {why}; {AWS_CA_BUNDLE} may name a file with the authorities to trust")
+    format!("{BAD_AWS_CERTIFICATE}: {why}; {AWS_CA_BUNDLE} may name a file with the CA certificates to trust")
 }
 
 /// The text around the blocks of a PEM file may name a CA in any encoding, and is not used.

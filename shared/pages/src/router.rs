@@ -49,7 +49,7 @@ pub(crate) fn refusal(visit: &Visit<'_>, error: &PageError) -> Response<Bytes> {
 async fn routed(visit: &Visit<'_>, body: Bytes) -> Answer {
     let (request, site) = (visit.request(), Site::of(visit)?);
     if !matches!(request.method, Method::GET | Method::HEAD | Method::POST) {
-        return Err(PageError::new(StatusCode::METHOD_NOT_ALLOWED, "The pages take GET, HEAD and POST."));
+        return Err(PageError::new(StatusCode::METHOD_NOT_ALLOWED, "The web UI takes GET, HEAD and POST."));
     }
     let name = visit.path().trim_matches('/');
     if name.is_empty() {

@@ -129,7 +129,7 @@ impl Registry {
         answer
     }
 
-    /// Notes that the answer depends on the rights as a whole.
+    /// Notes that the response depends on the rights as a whole.
     pub(crate) fn answers_this_caller_only(&self) {
         if let Some(permissions) = self.permissions() {
             self.in_replay(|replay| {

@@ -1,4 +1,4 @@
-//! The key that signs the sessions of the pages (`docs/guides/web-ui.md`, "The signing key").
+//! The key that signs the sessions of the web UI (`docs/guides/web-ui.md`, "The signing key").
 
 use crate::place::DataPlace;
 use futures_util::future::BoxFuture;
@@ -62,7 +62,7 @@ fn generated() -> io::Result<String> {
 
 fn in_memory(is_table_shared: bool) -> Read {
     if is_table_shared {
-        tracing::warn!("sessions of the pages hold only for this process; give all servers one REGISTRAR_UI_KEY_FILE");
+        tracing::warn!("sessions of the web UI hold only for this process; give all servers one REGISTRAR_UI_KEY_FILE");
     }
     generated().map(|key| key.as_bytes().into()).map_err(|error| error.to_string())
 }

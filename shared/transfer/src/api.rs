@@ -52,7 +52,7 @@ impl Transport for Api {
 
     fn unreadable(&self, method: &Method, path: &str, error: &serde_json::Error) -> Failure {
         if error.is_data() {
-            return self.fault(&format!("the answer of {path} is not understood: {error}"));
+            return self.fault(&format!("the response of {path} is not understood: {error}"));
         }
         self.located(method, path, &self.client.unreadable(method, path, error))
     }

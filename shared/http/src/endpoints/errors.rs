@@ -37,7 +37,7 @@ pub(crate) fn refusal(failure: Failure, route: Option<&Route>, legacy_conflict_c
         Failure::NoCredentials | Failure::Unauthenticated(_) => Refusal::new(Code::Unauthorized, "Unauthorized"),
         Failure::Open => Refusal::new(
             Code::Forbidden,
-            "This registry is open to all, so it has no calls for keys and rights (REGISTRAR_ACCESS)",
+            "This registry does not require authentication, so it has no routes for keys and permissions (REGISTRAR_ACCESS)",
         ),
         Failure::OverRate(limit) => Refusal::new(
             Code::TooManyRequests,

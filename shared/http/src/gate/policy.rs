@@ -1,4 +1,4 @@
-//! The grants and own policies of the table and of the settings, compiled once for each epoch.
+//! The grants and custom policies of the table and of the settings, compiled once for each epoch.
 
 use super::GateOptions;
 use crate::protocol::cursor::Seal;

@@ -5,7 +5,7 @@ pub(super) const ABOUT: &str = "\
 A schema registry for Avro, JSON Schema and Protobuf that answers as Confluent Schema Registry 8.5 does.
 
 Bodies are JSON in UTF-8. Requests are read as any of the three media types, as `application/octet-stream`, or without a \
-type; answers have the type that `Accept` asks for, or the versioned one if it leaves the choice. Members and query \
+type; responses have the type that `Accept` asks for, or the versioned one if it leaves the choice. Members and query \
 parameters that are not described here are ignored. `null` is the same as a missing member unless a description says otherwise. Every \
 path with GET answers HEAD, and every path answers OPTIONS. Long answers are compressed for clients that accept gzip.
 
@@ -18,16 +18,16 @@ pub(super) const CONTEXT: &str = "A context, with or without its dot; `.` is the
 
 pub(super) const SCHEMA_TEXT: &str =
     "The text itself, not as a JSON string. For Avro and JSON Schema it is JSON, for Protobuf it is not.";
-pub(super) const REQUEST_ID: &str = "An id of the request, which the answer repeats.";
+pub(super) const REQUEST_ID: &str = "An id of the request, which the response repeats.";
 pub(super) const ANSWERED_ID: &str = "The id in the request, or a random UUID.";
-pub(super) const VARY: &str = "The headers of the request that the answer depends on.";
+pub(super) const VARY: &str = "The headers of the request that the response depends on.";
 pub(super) const ETAG: &str =
     "A hash of the body as it is sent, for `If-None-Match`. That of a configuration or mode is also for `If-Match`.";
 pub(super) const IF_MATCH: &str = "The `ETag` of a read of this setting: the write is refused with 412 if what is set here has \
     changed since. `*` demands that something is set. Only in registrar.";
 pub(super) const IF_NONE_MATCH: &str =
     "`*`: the write is refused with 412 if something is set here. Only in registrar.";
-pub(super) const NOT_MODIFIED: &str = "`If-None-Match` names the `ETag` that the answer has now.";
+pub(super) const NOT_MODIFIED: &str = "`If-None-Match` names the `ETag` that the response has now.";
 pub(super) const DEPRECATION: &str =
     "`@` and the second since 1970 at which the version stopped being enabled. Absent if it is enabled.";
 pub(super) const WARNING: &str =

@@ -80,7 +80,7 @@ pub(crate) static SUBJECT: Parameter = text(
 pub(crate) static KEY: Parameter =
     texts("key", "Names of metadata properties, each with its `value` at the same position.");
 pub(crate) static FIND_TAGS: Parameter =
-    texts("findTags", "Tags. The answer lists the entities of the schema with one of them. `*` means every tag.");
+    texts("findTags", "Tags. The response lists the entities of the schema with one of them. `*` means every tag.");
 pub(crate) static RESOURCE_TYPE: Parameter =
     text("resourceType", "The type of the resource. Only `topic` exists; another type finds nothing.");
 pub(crate) static ASSOCIATION_TYPE: Parameter =

@@ -34,8 +34,8 @@ impl Collector {
         let response = self.client.send_within(request, patience).await.map_err(|failure| failure.reason)?;
         match response.extensions().get() {
             _ if response.status().is_success() => Ok(()),
-            Some(ViaProxy(proxy)) => Err(format!("the answer is {}, through {proxy}", response.status())),
-            None => Err(format!("the answer is {}", response.status())),
+            Some(ViaProxy(proxy)) => Err(format!("the response is {}, through {proxy}", response.status())),
+            None => Err(format!("the response is {}", response.status())),
         }
     }
 }

@@ -92,7 +92,7 @@ async fn what_does_not_pass_is_said() {
     for (status, body, message) in [
         (400, denied, "key 'a': AccessDeniedException: no (HTTP 400)"),
         (400, "<html>".to_owned(), "key 'a': no error name: no message (HTTP 400)"),
-        (200, "{}".to_owned(), "key 'a': the answer holds no key"),
+        (200, "{}".to_owned(), "key 'a': the response holds no key"),
         (200, short, "key 'a' has 3 bytes, not 32"),
     ] {
         let (endpoint, asked) = double(vec![(status, body)]);

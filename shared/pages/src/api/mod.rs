@@ -162,6 +162,6 @@ impl Transport for Api<'_> {
     }
 
     fn unreadable(&self, _: &Method, _: &str, error: &serde_json::Error) -> PageError {
-        PageError::unfit(format!("An answer of the registry cannot be shown: {error}."))
+        PageError::unfit(format!("A response of the registry cannot be shown: {error}."))
     }
 }

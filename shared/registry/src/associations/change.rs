@@ -36,7 +36,7 @@ impl Registry {
     }
 
     /// As [`Registry::change_associations`], for a request of a batch. Adjacent changes of one kind are made at once; if a
-    /// later one is refused, the earlier ones stay. The answer has all associations of the resource.
+    /// later one is refused, the earlier ones stay. The response has all associations of the resource.
     pub async fn change_in_batch(
         &self,
         request: &AssociationRequest,

@@ -101,7 +101,7 @@ impl Registry {
             entries.push(entry);
         }
         if unread.stop.is_some() {
-            return Err(StoreError::Exhausted("judge all aliases by the own policies".to_owned()));
+            return Err(StoreError::Exhausted("judge all aliases by the custom policies".to_owned()));
         }
         let mut aliases = alias::among(&entries);
         aliases.retain(|subject, _| self.sees(subject));

@@ -207,7 +207,7 @@ impl Registry {
     }
 }
 
-/// Whether the answer says which version has the content, or that none has. Such an answer depends on what references to
+/// Whether the response says which version has the content, or that none has. Such an answer depends on what references to
 /// latest versions stand for.
 fn is_about_content(answer: &Result<VersionedSchema, Stop>) -> bool {
     use RegistryError::{SchemaNotFound, SubjectNotFound};

@@ -35,7 +35,7 @@ impl Epoch {
     }
 }
 
-/// Grants and own policies, as texts that were found valid. Either may be empty.
+/// Grants and custom policies, as texts that were found valid. Either may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PolicyItem {
     /// Its epoch.

@@ -11,7 +11,7 @@ pub(crate) fn check_census(found: &Items, report: &mut Report) -> Result<(), Sto
     found.iter().try_for_each(|((pk, _), item)| tally.note(pk, item))?;
     let Census { counts, needs_recount, .. } = Census::of(census::keys().filter_map(|key| found.get(&address(&key))))?;
     report.require(needs_recount || counts == tally.counts, || {
-        format!("the census has {counts:?}, the items give {:?}", tally.counts)
+        format!("the stored counts are {counts:?}, the items give {:?}", tally.counts)
     });
     Ok(())
 }

@@ -56,7 +56,7 @@ pub enum PlanName {
     SetDeks,
     /// A new, rotated or revoked key, or any change of an exporter.
     SetKey,
-    /// Grants and own policies.
+    /// Grants and custom policies.
     SetPolicy,
 }
 

@@ -80,7 +80,7 @@ impl Store {
         let Report { violations, unfinished, .. } =
             found.readable("the invariants are not checked", report)?.unwrap_or_default();
         found.violations.extend(violations.into_iter().filter(|violation| !comes_of_imports(violation)));
-        let stored = found.readable("the census", copy.census().await)?.unwrap_or_default();
+        let stored = found.readable("the counts", copy.census().await)?.unwrap_or_default();
         Ok(Verification { unfinished, stored, hints: HintGaps::of(&table.0), ..found })
     }
 

@@ -91,7 +91,7 @@ async fn list(glue: &AwsReader, target: &str, mut request: Value) -> Result<Vec<
 }
 
 fn member<'a, T: Deserialize<'a>>(answer: &'a Value, name: &str) -> Result<T, String> {
-    T::deserialize(&answer[name]).map_err(|error| format!("{name} in an answer of Glue is not understood: {error}"))
+    T::deserialize(&answer[name]).map_err(|error| format!("{name} in a response of Glue is not understood: {error}"))
 }
 
 /// Gives each content the id that it has on the target, or else a new one. So a second import finds the ids of the first.

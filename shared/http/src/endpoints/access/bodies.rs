@@ -22,7 +22,7 @@ pub(crate) static KEY_REQUEST: Type = Type {
         always("principal", Text, "The name of the principal, without `key:`."),
         sometimes("roles", List(&Text), "Grants such as `developer=orders-*`."),
         sometimes("groups", List(&Text), "The groups of the principal, without `key:`."),
-        sometimes("attributes", Map(&Text), "The tags of the principal in own policies."),
+        sometimes("attributes", Map(&Text), "The tags of the principal in custom policies."),
         sometimes("description", Text, "What the key is for."),
         sometimes("expiresInSeconds", Integer(1), "The lifetime; unlimited if absent."),
     ],
@@ -64,7 +64,7 @@ pub(crate) struct PolicyRequest {
     pub(crate) cedar: String,
 }
 
-/// `key` is the whole key, in the answer that makes its secret.
+/// `key` is the whole key, in the response that makes its secret.
 pub(crate) fn show_key(item: &KeyItem, key: Option<String>, last_used: Option<u64>) -> api::Key<'_> {
     api::Key {
         id: item.id.to_string().into(),

@@ -1,4 +1,4 @@
-//! Grants and own policies, and the explanation of a verdict: calls of our own (`docs/security/authorization.md`).
+//! Grants and custom policies, and the explanation of a verdict: calls of our own (`docs/security/authorization.md`).
 
 use super::bodies::{PolicyRequest, actions};
 use super::keys::key_id;
@@ -29,7 +29,7 @@ pub(crate) static GET: Route = Route::get(
         id: "getPolicy",
         rule: Rule::Registry(Action::ManagePolicy),
         group: "Access",
-        summary: "Read grants and own policies",
+        summary: "Read grants and custom policies",
         activity: "reading the policy",
         success: Success::json("The policy in the table, without that of the settings.", Named(api::Policy::NAME)),
     },
@@ -48,7 +48,7 @@ pub(crate) static PUT: Route = Route::put(
         id: "updatePolicy",
         rule: Rule::Registry(Action::ManagePolicy),
         group: "Access",
-        summary: "Replace grants and own policies",
+        summary: "Replace grants and custom policies",
         activity: "changing the policy",
         success: Success::json("The new policy.", Named(api::Policy::NAME)),
     },

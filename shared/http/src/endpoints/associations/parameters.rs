@@ -14,4 +14,4 @@ pub(crate) static CASCADE_LIFECYCLE: Parameter = flag(
     "Whether the subjects of STRONG associations are deleted as well, with all their versions.",
 );
 pub(crate) static INCLUDE_SCHEMAS: Parameter =
-    flag("includeSchemas", "Whether the answer has the latest schema of each subject.");
+    flag("includeSchemas", "Whether the response has the latest schema of each subject.");

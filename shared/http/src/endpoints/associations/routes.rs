@@ -253,7 +253,7 @@ pub(crate) static BATCH_GET: Route = Route::post(
         summary: "List the associations of several topics",
         activity: "listing associations",
         success: Success::of_each(
-            "The answer or the error of each request, in their order.",
+            "The response or the error of each request, in their order.",
             Named(api::AssociationBatchResponse::NAME),
         ),
     },
@@ -278,12 +278,12 @@ pub(crate) static BATCH_MUTATE: Route = Route::post(
         group: GROUP,
         summary: "Change the associations of several topics",
         activity: "changing associations",
-        success: Success::of_each("The answer or the error of each request, in their order.", Named(api::AssociationBatchResponse::NAME)),
+        success: Success::of_each("The response or the error of each request, in their order.", Named(api::AssociationBatchResponse::NAME)),
     },
 )
 .details(
     "The requests run one after the other. So do the changes of a request, but adjacent ones of one kind are made together. If \
-     one is refused, the earlier ones stay. The answer has all associations that the topic has afterwards.",
+     one is refused, the earlier ones stay. The response has all associations that the topic has afterwards.",
 )
 .writes()
 .timeout(REGISTER)

@@ -2,4 +2,4 @@
 
 use crate::protocol::parameters::{Parameter, flag};
 
-pub(crate) static VERBOSE: Parameter = flag("verbose", "Whether the answer gives the reasons.");
+pub(crate) static VERBOSE: Parameter = flag("verbose", "Whether the response gives the reasons.");

@@ -4,7 +4,8 @@ use crate::endpoints::associations::bodies::listed_lifecycles;
 use crate::protocol::parameters::{Parameter, flag, text};
 use crate::protocol::shape::Shape;
 
-pub(crate) static FETCH_MAX_ID: Parameter = flag("fetchMaxId", "Whether the answer has the highest id of the context.");
+pub(crate) static FETCH_MAX_ID: Parameter =
+    flag("fetchMaxId", "Whether the response has the highest id of the context.");
 pub(crate) static RULE_TYPE: Parameter = text("ruleType", "Only schemas with a rule of this type.");
 pub(crate) static ALIASES: Parameter =
     flag("aliases", "Whether schemas of an alias are listed as well, each with its aliases.");

@@ -75,7 +75,7 @@ pub(crate) static DEPRECATE: Route = Route::post(
     &deprecate,
     change("deprecateVersion", "Deprecate a version"),
 )
-.details("The version works as before, and answers about it have `Deprecation` and `Warning`. Only in registrar.")
+.details("The version works as before, and responses about it have `Deprecation` and `Warning`. Only in registrar.")
 .writes()
 .errors(ERRORS)
 .tells_state();

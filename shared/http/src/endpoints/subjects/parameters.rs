@@ -8,4 +8,4 @@ pub(crate) static DELETED_AS_NEGATIVE: Parameter =
     flag("deletedAsNegative", "Whether all versions are listed, soft-deleted ones with a minus sign.");
 pub(crate) static VALUE: Parameter = texts("value", "The values of the properties that `key` names.");
 pub(crate) static CREATED_BY: Parameter =
-    flag("createdBy", "Whether the answer names the principal that registered the version. Only in registrar.");
+    flag("createdBy", "Whether the response names the principal that registered the version. Only in registrar.");

@@ -1,4 +1,4 @@
-//! Whether the answer of a write can be sent, decided before the commit.
+//! Whether the response of a write can be sent, decided before the commit.
 
 use super::{AnswerLimit, base64_length, head_length, text_length};
 use crate::protocol::reply::{Reply, ReplyOptions};

@@ -43,7 +43,7 @@ pub(super) async fn id_token(
     match (answer.status(), error) {
         (StatusCode::OK, None) => {
             let token = body["id_token"].as_str().map(str::to_owned);
-            token.ok_or_else(|| unavailable("the answer of tokenUrl is no JSON object with an id_token".to_owned()))
+            token.ok_or_else(|| unavailable("the response of tokenUrl is no JSON object with an id_token".to_owned()))
         }
         (_, Some("invalid_grant")) => Err(Refused::Invalid("the issuer refuses the code; it may be used or too old")),
         (status, Some(error)) => Err(unavailable(format!("tokenUrl answers {status} with {error}"))),
@@ -66,5 +66,5 @@ async fn send(
 
 async fn over_https(request: Request<String>, roots: Option<RootCertStore>) -> Result<Response<Vec<u8>>, String> {
     let response = fetch::send(request, roots).await;
-    Ok(response.map_err(|failure| fetch::reason(failure, "an answer of tokenUrl"))?.map(Vec::from))
+    Ok(response.map_err(|failure| fetch::reason(failure, "a response of tokenUrl"))?.map(Vec::from))
 }

@@ -111,13 +111,13 @@ impl Issuers {
 impl IssuerAnswer<'_> {
     fn check(&self, attempt: &SignInAttempt, issuer: &Issuer) -> Result<(), Refused> {
         if !is_same_secret(self.state, &attempt.state) {
-            return Err(Refused::Invalid("the state of the answer belongs to another sign-in"));
+            return Err(Refused::Invalid("the state of the response belongs to another sign-in"));
         }
         if self.iss.is_some_and(|iss| iss != issuer.iss) {
-            return Err(Refused::Invalid("the answer comes from another issuer"));
+            return Err(Refused::Invalid("the response comes from another issuer"));
         }
         if self.code.is_empty() {
-            return Err(Refused::Invalid("the answer has no code"));
+            return Err(Refused::Invalid("the response has no code"));
         }
         Ok(())
     }

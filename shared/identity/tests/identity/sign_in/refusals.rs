@@ -101,7 +101,7 @@ async fn only_the_keys_of_the_chosen_issuer_count() {
 async fn a_failed_exchange_is_not_repeated_and_quotes_nothing_of_the_answer() {
     let scene = Scene::plain();
     let unavailable = |cause| Refused::Unavailable(format!("issuer 'corp' gives no ID token: {cause}"));
-    let no_token = unavailable("the answer of tokenUrl is no JSON object with an id_token");
+    let no_token = unavailable("the response of tokenUrl is no JSON object with an id_token");
     let error = |status, name| Ok((status, json!({"error": name, "error_description": CODE}).to_string()));
     let token = json!({"id_token": scene.id_token(&scene.own, &json!({}))}).to_string();
     for (answer, seconds, expected) in [
