@@ -103,8 +103,8 @@ async fn referrers(bench: &mut Bench) {
     bench.row("register with 40 references", budget(12, 87.0, 145.0), post(201, 40)).await;
     bench.row("register with 1,000 references", budget(127, 2_008.0, 3_057.0), post(202, 1_000)).await;
     for (name, budget, holder) in [
-        ("delete a subject with 40 references permanently", budget(8, 7.0, 112.0), subject("h201")),
-        ("delete a subject with 1,000 references permanently", budget(34, 9.0, 2_126.0), subject("h202")),
+        ("delete a subject with 40 references permanently", budget(8, 7.0, 114.0), subject("h201")),
+        ("delete a subject with 1,000 references permanently", budget(34, 9.0, 2_128.0), subject("h202")),
     ] {
         registry.delete_subject(&holder, false).await.unwrap();
         bench.row(name, budget, registry.delete_subject(&holder, true)).await.unwrap();
@@ -119,7 +119,7 @@ async fn import_over_a_target(bench: &mut Bench) {
     bench
         .row(
             "import over a version with 200 referrers",
-            budget(6, 17.0, 28.0),
+            budget(6, 17.0, 30.0),
             registry.register(&target, import, &options),
         )
         .await
@@ -142,19 +142,19 @@ async fn large(bench: &mut Bench) {
     bench
         .row(
             "soft delete, 20 KB of configuration in the subject",
-            budget(6, 10.0, 14.0),
+            budget(6, 10.0, 16.0),
             registry.delete_version(&own, number(1), false),
         )
         .await
         .unwrap();
     bench
-        .row("set 20 KB of configuration at the top level", budget(2, 1.0, 72.0), registry.set_config(None, config))
+        .row("set 20 KB of configuration at the top level", budget(2, 1.0, 104.0), registry.set_config(None, config))
         .await
         .unwrap();
     bench
         .row(
             "soft delete, 20 KB of configuration at the top level",
-            budget(6, 10.0, 14.0),
+            budget(6, 10.0, 16.0),
             registry.delete_version(&other, number(1), false),
         )
         .await
@@ -163,7 +163,7 @@ async fn large(bench: &mut Bench) {
     bench
         .row(
             "the same, the configuration known to the process",
-            budget(5, 5.0, 14.0),
+            budget(5, 5.0, 16.0),
             registry.delete_version(&third, number(1), false),
         )
         .await

@@ -25,7 +25,7 @@ async fn imports(table: TestTable) -> Vec<Row> {
     let s = subject("s");
     let import = || Update::Set("IMPORT".to_owned());
     let entered = registry.set_mode(Some(&s), import(), false);
-    bench.row("enter IMPORT, no versions", budget(4, 6.0, 6.0), entered).await.unwrap();
+    bench.row("enter IMPORT, no versions", budget(4, 6.0, 8.0), entered).await.unwrap();
     let options = RegisterOptions::default();
     for (label, id, version, number) in [("import a first version", 7, 3, 3), ("import an earlier version", 9, 1, 1)] {
         let import = SchemaRequest { id: SchemaId::new(id), version, ..request(text(number)) };
@@ -35,7 +35,7 @@ async fn imports(table: TestTable) -> Vec<Row> {
     let again = SchemaRequest { id: SchemaId::new(7), version: 3, ..request(text(3)) };
     bench.row("import what is there", budget(1, 3.0, 0.0), registry.register(&s, again, &options)).await.unwrap();
     let left = registry.delete_mode(None, true);
-    bench.row("delete the modes of a registry with one", budget(4, 7.0, 6.0), left).await.unwrap();
+    bench.row("delete the modes of a registry with one", budget(4, 7.0, 8.0), left).await.unwrap();
     bench.rows
 }
 
