@@ -46,6 +46,10 @@ def subjects(online):
     return set(answer(online("subjects", "--output=json")))
 
 
+def forbid(online, pattern, *words):
+    said(online("rules", "add", "forbidden", "--type", "Regex", "--config", json.dumps({"pattern": pattern}), *words))
+
+
 def test_a_tree_is_registered_once_and_a_changed_import_renews_its_users(online, tmp_path):
     write(tmp_path, SHOP)
     assert "changes: 8" in said(online("push", *ROOTS, "--dry-run")) and subjects(online) == set()
@@ -79,11 +83,66 @@ def test_nothing_is_written_if_anything_is_refused(online, tmp_path, files, text
 
 def test_a_refusal_of_the_server_says_what_was_written_and_the_next_push_goes_on(online, tmp_path):
     write(tmp_path, SHOP)
-    said(online("mode", "shop.Buyer", "--set", "READONLY"))
+    # The dry run cannot try Buyer, whose import is not registered yet.
+    forbid(online, "Buyer")
     text = said(online("push", "avro"), 1)
     assert "wrote shop.Address" in text and "Buyer.avsc as shop.Buyer" in text and "1 of 3 changes are written" in text
-    said(online("mode", "shop.Buyer", "--set", "READWRITE"))
+    said(online("rules", "delete", "forbidden"))
     assert actions(online("push", "avro", "--output=json")) == {"shop.Buyer": "create", "shop.Bill": "create"}
+
+
+@pytest.mark.parametrize("mode", ["READONLY", "IMPORT"])
+def test_a_mode_is_found_before_the_first_write(online, tmp_path, mode):
+    write(tmp_path, SHOP)
+    said(online("mode", "shop.Bill", "--set", mode))
+    for flags in (["--dry-run"], []):
+        assert f"the subject is in {mode} mode" in said(online("push", "avro", *flags), 3)
+    assert subjects(online) == set()
+
+
+def test_a_content_rule_is_found_before_the_first_write(online, tmp_path):
+    write(tmp_path, {**SHOP, "avro/Login.avsc": record("Login", password="string")})
+    forbid(online, "password")
+    text = said(online("push", "avro"), 3)
+    assert "Login: refused" in text and "forbidden: the schema matches" in text and subjects(online) == set()
+
+
+def test_the_dry_run_does_not_hold_a_schema_to_the_level_that_the_push_replaces(online, tmp_path):
+    write(tmp_path, {"s/a.avsc": record("A", a="int")})
+    said(online("push", "s"))
+    write(tmp_path, {"s/a.avsc": record("A", a="string"), "registrar.toml": 'level = "NONE"'})
+    assert "wrote A: level NONE, version 2" in said(online("push", "s"))
+
+
+@pytest.mark.parametrize("words", [("push", "s"), ("register", "other", "s/a.avsc")])
+def test_the_warnings_of_content_rules_are_printed(online, tmp_path, words):
+    write(tmp_path, {"s/a.avsc": record("A", password="string")})
+    forbid(online, "password", "--level", "warn")
+    assert "forbidden: the schema matches" in said(online(*words))
+
+
+@pytest.mark.parametrize("status, warns", [(404, False), (403, True)])
+def test_a_registry_without_modes_and_dry_runs_takes_a_push(registrar, tmp_path, status, warns):
+    class Registry(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            code, body = {"/subjects/A/versions": (200, {"id": 7, "version": 1}),
+                          "/subjects/A/versions/latest": (404, {"error_code": 40401, "message": "Subject not found"}),
+                          }.get(self.path.partition("?")[0], (status, {"error_code": status, "message": "No"}))
+            self.send_response(code)
+            self.end_headers()
+            self.wfile.write(json.dumps(body).encode())
+
+        do_POST = do_GET
+
+    write(tmp_path, {"s/a.avsc": record("A")})
+    with http.server.HTTPServer(("127.0.0.1", 0), Registry) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            text = said(registrar("push", "s", "--url", f"http://127.0.0.1:{server.server_port}"))
+        finally:
+            server.shutdown()
+    assert "wrote A: version 1, id 7" in text and ("cannot be checked before writing" in text) == warns
 
 
 @pytest.mark.parametrize("command, file, status", [("push", "s/a.avsc", 3), ("apply", "s/O/v1.avsc", 0)])
@@ -135,7 +194,7 @@ level = "NONE"
 
 
 @pytest.mark.parametrize("text, error", [
-    ('\nlevle = "FULL"', "line 2: unknown field `levle`"), ('level = "ALL"', "no compatibility level"), ('roots = ["typo"]', "no folder"),
+    ('\nlevle = "FULL"', "line 2: unknown field `levle`"), ('level = "ALL"', "not a compatibility level"), ('roots = ["typo"]', "not a folder"),
     ('[[subjects]]\nfiles = "*"\nsubject = "{nmae}"', "placeholders"), ('[[subjects]]\nfiles = "*"\nstrategy = "topic"', "needs a topic"),
     ('metadata.owner = "a"', "no member owner"),
 ])
@@ -243,6 +302,31 @@ def test_one_file_finds_its_imports(online, tmp_path, file):
     assert [said(online("versions", name)) for name in sorted(subjects(online))] == before
 
 
+@pytest.mark.parametrize("command", [("validate",), ("drafts", "create")])
+@pytest.mark.parametrize("file, used", [(ORDER_FILE, "money.proto"), ("avro/Bill.avsc", "Buyer.avsc"), ("json/visit.json", "page.json")])
+def test_a_dry_run_and_a_draft_find_their_imports_and_register_none(online, tmp_path, command, file, used):
+    write(tmp_path, SHOP)
+    assert used in said(online(*command, "s", file), 4) and subjects(online) == set()
+    said(online("push", *ROOTS))
+    said(online(*command, "s", file))
+
+
+def test_a_subject_of_the_command_line_is_in_the_configured_context(online, tmp_path):
+    write(tmp_path, {"a.avsc": record("A", a="int"), "b.avsc": record("A", a="string"),
+                     "registrar.toml": 'environments.test.context = "test"'})
+    said(online("register", "s", "a.avsc", "--env", "test"))
+    said(online("register", ":.other:s", "a.avsc", "--env", "test"))
+    assert subjects(online) == {":.test:s", ":.other:s"}
+    said(online("check", "b.avsc", "--subject", "s", "--env", "test"), 3)
+
+
+def test_broken_yaml_fails_if_it_was_meant_as_a_schema(registrar, tmp_path):
+    write(tmp_path, {"s/a.avsc": record("A"), "s/chart.yaml": "kind: [{{ .Values.kind }}\n"})
+    said(registrar("check", "s", "--validate"))
+    write(tmp_path, {"s/new.yaml": "type: object\nproperties:\n  a: {type: [string\n"})
+    assert "new.yaml: invalid" in said(registrar("check", "s", "--validate"), 3)
+
+
 @pytest.mark.parametrize("target", ["money", "money@latest", "money@1"])
 def test_a_given_reference_is_kept(online, tmp_path, target):
     write(tmp_path, {"a/Money.avsc": record("shop.Money", cents="long"), "b/Bill.avsc": record("shop.Bill", sum="shop.Money")})
@@ -265,6 +349,8 @@ def test_a_refusal_has_its_cause_first_and_no_schema(online, tmp_path):
     said(online("register", "s", "a.avsc"))
     for file, status, cause in (("b.avsc", 3, "TYPE_MISMATCH"), ("c.avsc", 1, "Undefined schema")):
         text = said(online("register", "s", file), status)
+        assert cause in text[:50] and "marker" not in text, text
+        text = said(online("validate", "s", file), 3)
         assert cause in text[:50] and "marker" not in text, text
 
 

@@ -18,10 +18,10 @@ use registrar_sources::review::{CheckRules, History, SchemaReport, SubjectCheck}
     "registrar check proto avro --validate --quiet",
 ]))]
 pub(crate) struct Check {
-    /// Judge here, at this level [default: that of registrar.toml, or BACKWARD; with --subject the registry judges]
+    /// Check locally at this level [default: the level in registrar.toml, or BACKWARD; with --subject the registry decides]
     #[arg(long, ignore_case = true, value_parser = level_parser())]
     level: Option<Level>,
-    /// Judge JSON Schema here, by the LENIENT policy
+    /// Check JSON Schema locally with the LENIENT policy
     #[arg(long)]
     lenient: bool,
     /// Check only that the schemas are valid
@@ -65,13 +65,14 @@ impl Check {
         let HistoryFlags { sources, references, .. } = &self.history;
         let (source, client, note) = (self.history.only_source()?, sources.server.open().await?, self.report.note());
         let policy = self.lenient.then_some(Policy::Lenient);
+        let search = sources.search(source.path(), &[])?;
+        let subject = &search.project.in_context(subject);
         let check = SubjectCheck { client: &client, subject, level: self.level, policy, note };
         let SchemaSource::Path(path) = source else {
             let new = GivenReference::link(&client, subject, references, sources.load_one(source).await?).await?;
             let body = (source.path().is_some() && references.is_empty()).then(|| new.request_alone()).flatten();
             return check.judge(&new, body).await;
         };
-        let search = sources.search(Some(path), &[])?;
         let mut submission = Submission::new(&client, &search, (subject, path), references, note).await?;
         let body = submission.body_for_reading().await?;
         check.judge(&submission.linked().await?, body).await

@@ -9,6 +9,7 @@ use crate::sources::SubjectName;
 use crate::views::{members, to_json};
 use clap::{Args, Subcommand};
 use registrar_client::calls::drafts;
+use registrar_sources::registered::cause_first;
 use serde_json::json;
 
 #[derive(Debug, Args)]
@@ -73,8 +74,8 @@ impl Drafts {
                 output.rows(&client.extension(drafts::list(subject)).await?, columns)
             }
             DraftsCommand::Create { subject, schema } => {
-                let body = schema.request()?;
-                output.members(&client.extension(drafts::create(subject, body)).await?)
+                let (subject, body) = schema.request(&client, &subject).await?;
+                output.members(&client.extension(drafts::create(subject, body)).await.map_err(cause_first)?)
             }
             DraftsCommand::Get(DraftName { subject, draft }) => {
                 let json = to_json(&client.extension(drafts::get(subject, draft)).await?)?;

@@ -19,7 +19,7 @@ pub(crate) struct Pull {
     /// The folder to write to
     #[arg(long, value_name = "DIR", default_value = ".")]
     to: PathBuf,
-    /// Write over schema files that have another content
+    /// Overwrite schema files whose content differs
     #[arg(long)]
     replace: bool,
     #[command(flatten)]

@@ -20,7 +20,7 @@ pub(crate) struct Push {
     /// Print the plan, and write nothing
     #[arg(long)]
     dry_run: bool,
-    /// Go on if a file equals a version that is not the latest, as after a revert
+    /// Continue if a file equals a version that is not the latest, as after a revert
     #[arg(long)]
     allow_older: bool,
     #[command(flatten)]
@@ -42,6 +42,7 @@ impl Push {
         let options = PushOptions { parallel, allows_older: self.allow_older, note: self.report.note() };
         let mut push = push::Push::new(&client, &search, &paths, options)?;
         let mut plan = push.plan().await?;
+        push.rehearse(&mut plan).await?;
         let changes = plan.iter().filter(|step| step.is_change()).count();
         let refused = plan.iter().filter(|step| step.action == Action::Refused).count();
         let unchanged = plan.len() - changes - refused;
@@ -67,7 +68,7 @@ impl Push {
             }
         }
         let partly = |why: Failure| {
-            why.exit.because(format!("{why}; {count} of {changes} changes are written, and another push goes on"))
+            why.exit.because(format!("{why}; {count} of {changes} changes are written; run push again to continue"))
         };
         if refused == 0 { done.map_err(partly) } else { done }
     }

@@ -9,6 +9,7 @@ use crate::sources::SubjectName;
 use crate::views::to_json;
 use clap::Args;
 use registrar_client::calls::rules;
+use registrar_sources::registered::cause_first;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar validate orders-value order.avsc"]))]
@@ -26,10 +27,13 @@ pub(crate) struct Validate {
 
 impl Validate {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let call = rules::validate(self.subject, self.schema.request()?).flag("normalize", self.normalize);
-        let result = self.server.open().await?.extension(call).await?;
+        let client = self.server.open().await?;
+        let (subject, body) = self.schema.request(&client, &self.subject).await?;
+        let result = client.extension(rules::validate(subject, body).flag("normalize", self.normalize)).await?;
         // A refusal for the mode or the name has only a message.
         let errors = result.errors.iter().chain(result.message.as_ref().filter(|_| result.errors.is_empty()));
+        let errors = errors.filter(|error| !error.starts_with("{oldSchema:"));
+        let errors = errors.map(|error| cause_first(error.clone().into()).message);
         let warnings = result.warnings.iter().map(|warning| format!("warning: {warning}"));
         let verdict = result.is_valid.then(|| "the registry would accept the schema".to_owned());
         let text = lines(errors.map(|error| format!("error: {error}")).chain(warnings).chain(verdict));

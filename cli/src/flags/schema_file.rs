@@ -1,11 +1,13 @@
-//! The flags of a schema that a command sends as it is, and for which it registers nothing.
+//! The flags of a schema that a command sends without registering it or its imports.
 
 use crate::failure::Failure;
-use crate::sources::{parse_reference, type_parser};
+use crate::output::note;
+use crate::sources::{SubjectName, parse_reference, type_parser};
 use clap::Args;
+use registrar_client::RegistryClient;
 use registrar_model::SchemaType;
-use registrar_sources::Search;
-use registrar_sources::push::GivenReference;
+use registrar_sources::push::{GivenReference, Submission};
+use registrar_sources::{Project, Search};
 use serde_json::Value;
 use std::path::PathBuf;
 
@@ -16,14 +18,26 @@ pub(crate) struct SchemaFile {
     /// Language of the file [default: by extension and content]
     #[arg(long = "type", value_name = "TYPE", ignore_case = true, value_parser = type_parser())]
     language: Option<SchemaType>,
-    /// A registered schema that this one uses; may be repeated
+    /// A further folder with files that the schema imports or refers to; may be repeated
+    #[arg(long, short = 'I', value_name = "DIR")]
+    include: Vec<PathBuf>,
+    /// A registered schema that this one uses, in place of a local file; may be repeated
     #[arg(long = "reference", value_name = "NAME=SUBJECT[@VERSION]", value_parser = parse_reference)]
     references: Vec<GivenReference>,
 }
 
 impl SchemaFile {
-    /// Returns the body of a registration.
-    pub(crate) fn request(self) -> Result<Value, Failure> {
-        GivenReference::request(&Search { language: self.language, ..Search::default() }, &self.file, &self.references)
+    /// Returns the subject in the context of `registrar.toml`, and the body of a registration under it.
+    pub(crate) async fn request(
+        self,
+        client: &RegistryClient,
+        subject: &SubjectName,
+    ) -> Result<(String, Value), Failure> {
+        let project = Project::find(None, &self.file, None)?;
+        let subject = project.in_context(&subject.to_string());
+        let search = Search { language: self.language, include: self.include, project };
+        let body =
+            Submission::new(client, &search, (&subject, &self.file), &self.references, note).await?.request().await?;
+        Ok((subject, body))
     }
 }

@@ -41,9 +41,12 @@ impl Submission {
         let named = self.subject.or(self.subject_flag).zip(self.file.or(self.file_flag));
         let (subject, file) = named.ok_or_else(|| Exit::Usage.because("give a subject and a file"))?;
         let (search, client) = (self.sources.search(Some(&file), &[])?, self.sources.server.open().await?);
-        let schema =
-            push::Submission::new(&client, &search, (&subject.to_string(), &file), &self.references, note).await?;
+        let subject = search.project.in_context(&subject.to_string());
+        let schema = push::Submission::new(&client, &search, (&subject, &file), &self.references, note).await?;
         let answer = send(schema, self.normalize).await?;
+        for warning in answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
+            note(&format!("warning: {warning}"));
+        }
         self.sources.server.output.show(&answer, &facts(&answer, ["id", "version", "guid"]))
     }
 }

@@ -53,7 +53,9 @@ impl HistoryFlags {
 
     /// Records of soft-deleted versions are still in topics, so those versions count too.
     pub(crate) async fn all_versions_of(&self, subject: &SubjectName) -> Result<History, Failure> {
-        let (new, subject) = (self.sources.load_one(self.only_source()?).await?, subject.to_string());
+        let source = self.only_source()?;
+        let subject = self.sources.search(source.path(), &[])?.project.in_context(&subject.to_string());
+        let new = self.sources.load_one(source).await?;
         let client = self.sources.server.open().await?;
         let new = GivenReference::link(&client, &subject, &self.references, new).await?;
         Ok(History::new(new, registered::versions(&client, &subject, Depth::WithDeleted).await?))

@@ -3,7 +3,7 @@
 use crate::tree::{real_path, unreadable, with_slashes, without_dots};
 use glob::{MatchOptions, Pattern};
 use registrar_client::{Exit, Failure};
-use registrar_model::{ContextName, Level};
+use registrar_model::{ContextName, Level, Subject};
 use registrar_text::Comments;
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -126,7 +126,7 @@ impl TryFrom<String> for LevelName {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        Level::parse(&text.to_uppercase()).map(Self).ok_or_else(|| format!("{text} is no compatibility level"))
+        Level::parse(&text.to_uppercase()).map(Self).ok_or_else(|| format!("{text} is not a compatibility level"))
     }
 }
 
@@ -134,7 +134,7 @@ impl TryFrom<String> for Context {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        ContextName::parse_lenient(&text).map(Self).ok_or_else(|| format!("{text} is no name of a context"))
+        ContextName::parse_lenient(&text).map(Self).ok_or_else(|| format!("{text} is not a valid context name"))
     }
 }
 
@@ -208,7 +208,7 @@ impl Section {
 /// A registry would drop a mistyped member in silence.
 fn only_members(table: &str, members: Option<&Map<String, Value>>, known: [&str; 3]) -> Result<(), String> {
     let unknown = members.into_iter().flat_map(Map::keys).find(|key| !known.contains(&key.as_str()));
-    unknown.map_or(Ok(()), |key| Err(format!("{table} has no member {key}, but {}", known.join(", "))))
+    unknown.map_or(Ok(()), |key| Err(format!("{table} has no member {key}; its members are {}", known.join(", "))))
 }
 
 fn merged(base: Option<Map<String, Value>>, over: Option<Map<String, Value>>) -> Option<Map<String, Value>> {
@@ -252,14 +252,15 @@ impl Project {
         if let Some(name) = environment {
             let known = section.environments.keys().cloned().collect::<Vec<_>>().join(", ");
             let over = section.environments.remove(name);
-            section =
-                section.overlaid(over.ok_or_else(|| refused(format!("it has no environment {name}, but [{known}]")))?);
+            section = section.overlaid(
+                over.ok_or_else(|| refused(format!("it has no environment {name}; its environments are [{known}]")))?,
+            );
         }
         let folder = real_path(&Path::new(".").join(file.parent().unwrap_or(file)))?;
         for path in section.roots.iter_mut().chain(&mut section.include) {
             *path = real_path(&folder.join(&*path))?;
             if !path.is_dir() {
-                return Err(refused(format!("{} is no folder", path.display())));
+                return Err(refused(format!("{} is not a folder", path.display())));
             }
         }
         Ok(Self { folder: Some(folder), section })
@@ -292,6 +293,14 @@ impl Project {
 
     pub(crate) fn include(&self) -> &[PathBuf] {
         &self.section.include
+    }
+
+    /// Returns a subject of the command line in the configured context, unless it names a context itself.
+    pub fn in_context(&self, subject: &str) -> String {
+        match &self.section.context {
+            Some(context) if !subject.starts_with(":.") => Subject::new(context.0.clone(), subject).to_string(),
+            _ => subject.to_owned(),
+        }
     }
 
     pub(crate) fn context(&self) -> ContextName {

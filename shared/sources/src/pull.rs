@@ -73,7 +73,7 @@ fn check_inside(path: &Path, source: &str) -> Result<(), Failure> {
         return Ok(());
     }
     Err(format!(
-        "{source} would be written to {}, which is no plain path inside the folder; nothing is written",
+        "{source} would be written to {}, which is not a plain path inside the folder; nothing is written",
         path.display()
     )
     .into())
@@ -258,7 +258,7 @@ impl<'a> Pull<'a> {
                 && !may_go
                 && fs::read(&target).map_err(|error| at(&target, &error))? != pulled.text.as_bytes()
             {
-                return Err(at(&target, &"it exists with another content; --replace writes over schema files"));
+                return Err(at(&target, &"it exists with different content; --replace overwrites schema files"));
             }
         }
         for (path, pulled) in &self.files {

@@ -95,7 +95,7 @@ pub(crate) async fn config(client: &RegistryClient, subject: &str) -> Result<Val
 }
 
 /// Rewrites a refusal, which has the whole schema in front of its cause or behind it.
-pub(crate) fn cause_first(Failure { exit, message }: Failure) -> Failure {
+pub fn cause_first(Failure { exit, message }: Failure) -> Failure {
     let invalid = message.split_once("Invalid schema ").and_then(|(status, rest)| {
         let (_, details) = rest.rsplit_once(" with refs ")?.1.split_once(", details: ")?;
         Some(format!("{details} ({status}the schema is invalid)"))

@@ -131,7 +131,7 @@ impl SchemaSet {
             let named: Vec<_> = self.others.values().take(NAMED).map(String::as_str).collect();
             let more = self.others.len() - named.len();
             let more = if more == 0 { String::new() } else { format!(" and {more} more") };
-            lines.push(format!("skipped, since they hold no schema: {}{more}", named.join(", ")));
+            lines.push(format!("skipped files that contain no schema: {}{more}", named.join(", ")));
         }
         lines
     }

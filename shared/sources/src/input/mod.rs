@@ -113,6 +113,12 @@ fn is_example(path: &Path) -> bool {
         || lower_name(path).split(['.', '-', '_']).any(|word| word == "example" || word == "sample")
 }
 
+/// Returns whether YAML with a syntax error was meant as a schema. Templates, such as those of Helm, are no valid YAML either.
+fn has_yaml_keyword(path: &Path, text: &str) -> bool {
+    let is_object = |line: &str| line.strip_prefix("type:").is_some_and(|kind| kind.contains("object"));
+    text.contains("json-schema.org") || (!is_example(path) && text.lines().any(is_object))
+}
+
 /// Returns the schemas of a file, which are none if it is something else. An error is a fault of a schema.
 pub(crate) fn convert(
     path: &Path,
@@ -127,7 +133,7 @@ pub(crate) fn convert(
         Syntax::Protocol => protocol::of_protocol(text),
         Syntax::Yaml => match yaml::to_json(text) {
             Ok(json) => of_json(path, syntax, &json, reason, is_found),
-            Err(_) if is_found && !text.contains("json-schema.org") => Ok(Vec::new()),
+            Err(_) if is_found && !has_yaml_keyword(path, text) => Ok(Vec::new()),
             Err(why) => Err(why),
         },
         Syntax::Avro | Syntax::Protobuf | Syntax::Json => {

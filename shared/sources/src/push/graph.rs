@@ -99,7 +99,7 @@ impl Graph {
             if !chain.is_empty() {
                 let labels: Vec<_> = chain.iter().map(|&one| self.units[one].schema.own.label.as_str()).collect();
                 let why = format!(
-                    "a registry cannot hold a circle of references: {}; put these types into one file",
+                    "a registry cannot store circular references: {}; put these types into one file",
                     labels.join(" -> ")
                 );
                 self.units[place].fault = Some(Finding::new("REFERENCE_CIRCLE", why));

@@ -1,7 +1,9 @@
-//! Registers a tree as it lies. `graph` orders and names its schemas, [`Push::plan`] asks the registry and checks everything, and
-//! [`Push::write`] registers. `single` does the same for one file and a given subject.
+//! Registers a tree as it lies. `graph` orders and names its schemas, [`Push::plan`] compares them with the registry,
+//! [`Push::rehearse`] asks what it would refuse, and [`Push::write`] registers.
+//! `single` does the same for one file and a given subject.
 
 pub(crate) mod graph;
+mod rehearsal;
 mod single;
 mod step;
 
@@ -232,7 +234,7 @@ impl<'a> Push<'a> {
         step.action = Action::Older;
         if !self.options.allows_older {
             let why = format!(
-                "it equals version {version}, but the latest stays {latest}; change the file, delete the later versions, or give --allow-older"
+                "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; change the file, delete the later versions, or give --allow-older"
             );
             step.refuse(SchemaReport::failed(&step.file, "older", Finding::new("OLDER_VERSION", why)));
         }
@@ -251,6 +253,9 @@ impl<'a> Push<'a> {
         let call = calls::register(subject, body.clone()).flag("normalize", unit.is_normalized());
         let answer = self.client.call(call.whole()).await.map_err(cause_first)?.json;
         step.is_written = true;
+        for warning in answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
+            (self.options.note)(&format!("warning: {}: {warning}", step.file));
+        }
         let number = |name: &str| answer[name].as_u64().and_then(|number| u32::try_from(number).ok());
         // Most registries answer a registration with the id alone.
         let (version, id) = match number("version").zip(number("id")) {

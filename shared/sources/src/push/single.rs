@@ -66,20 +66,6 @@ async fn numbered(
 }
 
 impl GivenReference {
-    /// Returns the body of a request to a registrar, which takes -1 for the latest version. It has no references but these.
-    pub fn request(search: &Search, path: &Path, given: &[Self]) -> Result<Value, Failure> {
-        let own = only_schema(&search.list(&FileTree::Disk, "", path)?)?;
-        if let Some(why) = &own.fault {
-            return Err(format!("{}: {why}", own.label).into());
-        }
-        let written = |one: &Self| SchemaReference {
-            name: one.name.clone().into(),
-            subject: one.subject.clone().into(),
-            version: one.version.unwrap_or(-1),
-        };
-        Ok(own.request(&given.iter().map(written).collect::<Vec<_>>()))
-    }
-
     /// Returns a schema with these references. Its local imports stay only if it needs them too.
     pub async fn link(
         client: &RegistryClient,
@@ -174,6 +160,20 @@ impl<'a> Submission<'a> {
         Ok(self.body().filter(|_| self.schema.own.fault.is_none()))
     }
 
+    /// Returns the body of a registration, for a command that does not register imports.
+    pub async fn request(mut self) -> Result<Value, Failure> {
+        self.check_converted()?;
+        let plan = self.imports.plan().await?;
+        self.body().ok_or_else(|| {
+            let missing: Vec<_> = plan.iter().filter(|step| step.version.is_none()).map(|step| &*step.file).collect();
+            Exit::NotFound.because(format!(
+                "{} uses files that the registry does not have: {}; push them first, or give --reference",
+                self.schema.own.label,
+                missing.join(", ")
+            ))
+        })
+    }
+
     /// Returns the registry's answer about the version that has this schema.
     pub async fn look_up(mut self, normalize: bool) -> Result<Value, Failure> {
         self.check_converted()?;
@@ -196,6 +196,7 @@ impl<'a> Submission<'a> {
         self.check_converted()?;
         let (client, note) = (self.imports.client, self.imports.options.note);
         let mut plan = self.imports.plan().await?;
+        self.imports.rehearse(&mut plan).await?;
         if plan.iter().any(Step::is_change) || plan.iter().any(|step| step.action == Action::Refused) {
             self.check_before_imports(&plan).await?;
             let written = self.imports.write(&mut plan).await;
