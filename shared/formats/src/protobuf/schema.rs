@@ -136,12 +136,17 @@ impl ProtobufSchema {
     /// Returns the bytes of a `FileDescriptorProto` for the file, which comes first, and for everything that it imports.
     /// The features of editions are expressed in the terms of proto2 and proto3: groups, labels and `packed`.
     pub fn file_descriptors(&self) -> Vec<Vec<u8>> {
-        let Inner { file, references, .. } = &*self.with_features_applied(Purpose::Wire).inner;
+        let schema = self.with_features_applied(Purpose::Wire).with_groups_expanded();
+        schema.descriptors().iter().map(FileDescriptor::encode).collect()
+    }
+
+    /// The schema with a message and a delimited field for each group. It has no text.
+    fn with_groups_expanded(&self) -> Self {
+        let Inner { file, references, .. } = &*self.inner;
         let references =
             references.iter().map(|import| Import { name: import.name.clone(), file: groups::expanded(&import.file) });
         let inner = Inner { file: groups::expanded(file), text: String::new(), references: references.collect() };
-        let schema = Self { inner: Arc::new(inner), targets: Arc::default() };
-        schema.descriptors().iter().map(FileDescriptor::encode).collect()
+        Self { inner: Arc::new(inner), targets: Arc::clone(&self.targets) }
     }
 
     /// The schema with the features of all its files applied. It has no text.
@@ -232,7 +237,12 @@ impl ProtobufSchema {
         report: Report,
         budget: &mut Budget,
     ) -> Result<Vec<Difference>, Exceeded> {
-        let [writer, reader] = [writer, self].map(|schema| schema.with_features_applied(Purpose::Comparison));
+        // Confluent does not compare groups. In an edition they become fields, which must stay delimited.
+        let has_edition = [writer, self].iter().any(|schema| features::apply_to(&schema.inner.file));
+        let [writer, reader] = [writer, self].map(|schema| {
+            let applied = schema.with_features_applied(Purpose::Comparison);
+            if has_edition { applied.with_groups_expanded() } else { applied }
+        });
         compat::compare(&writer.side(), &reader.side(), rules, report, budget)
     }
 
