@@ -248,8 +248,8 @@ fn plain_branches(plan: &Plan, union: &Union, value: &Json<'_>, form: Form) -> i
         (Shape::Float, _) if has_double => 2,
         (Shape::Float, Json::Number(number)) => u8::from(!is_kept::<f32>(&number.text)),
         (Shape::Double, Json::Number(number)) => u8::from(!is_kept::<f64>(&number.text)),
-        // A text is a time only if no branch takes it as it is.
-        (Shape::Int(_) | Shape::Long(_), Json::String(_)) => 1,
+        // A text is a time, or a number such as NaN, only if no branch takes it as it is.
+        (Shape::Int(_) | Shape::Long(_) | Shape::Float | Shape::Double, Json::String(_)) => 1,
         _ => 0,
     };
     let may_fit = move |shape: &Shape| {
