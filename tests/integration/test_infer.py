@@ -62,6 +62,11 @@ def test_a_dump_needs_the_name_of_the_table(registrar):
     "Column Name,Data Type,Allow Nulls\nid,bigint,\ntotal,decimal(10,2),x\n",
     "id\tbigint\tNO\tPRI\ntotal\tdecimal(10,2)\tYES\t\n",
     "```csv\nname,type,null\nid,bigint,no\ntotal,decimal(10,2),yes\n```\n",
+    "#,Name,Type,Nullable\n#,,,\n1,id,bigint,no\n# The sum\n2,total,\"decimal(10,2)\",yes\n",
+    "COLUMN_NAME,TYPE_NAME,COLUMN_SIZE,DECIMAL_DIGITS,IS_NULLABLE\nid,BIGINT,19,0,NO\ntotal,DECIMAL UNSIGNED,10,2,YES\n",
+    "Name;Type;Length;Not null\nid;bigint;20;yes\ntotal;decimal;10,2;no\n",
+    'name,type,null,comment\nid,bigint,no,"two ""lines"",\nwith, some, commas "\ntotal,"decimal(10,2)",yes,5" wide\n',
+    '{"fields": [{"name": "id", "type": "bigint", "nullable": false}, {"name": "total", "type": "decimal(10,2)", "nullable": true}]}',
     "id,bigint not null\ntotal,decimal(10,2)\n",
     "Column|Type|Collation|Nullable\nid|bigint||not null\ntotal|numeric(10,2)||\n(2 rows)\n",
     "| Name | Type | Nullable |\n|---|:--|---|\n| id | bigint | no |\n| total | decimal(10, 2) | yes |\n",
@@ -123,10 +128,24 @@ def test_another_type_is_mapped_by_a_flag(registrar):
     (["--columns", "-"], "a,timestamp_ntz(9),no", "keeps only microseconds"),
     (["--columns", "-"], "create table t (a int not null);\nalter table t add b int;", "line 2: ALTER TABLE is not applied"),
     (["--columns", "-"], "create table t (like u, a int)", "takes from another table are left out"),
+    (["--columns", "-"], "create table t (a int);\nalter table t add column b int unique;", "line 2: ALTER TABLE is not applied"),
+    (["--columns", "-"], "create table t (a int);\ncreate table t (b int);", "line 2: t is defined again"),
+    (["--columns", "-"], "create table t (a int not null\n b text, c int)", "line 2: b is not read as a column"),
+    (["--columns", "-"], 'name,type,comment\na,int,"5 inch\nb,int,x\n', "line 2: a cell begins with a quote"),
+    (["--columns", "-"], 'name,type,comment\na,int,"5 inch\nb,int,"7 inch\n', "line 2: a cell begins with a quote"),
+    (["--columns", "-", "--dialect", "mysql"], "column_name,data_type\na,decimal", "a: decimal has no precision and scale"),
+    (["--type", "json"], '{"a": [{"b": null}]}', "/a/*/b has no value but null"),
+    ([], '{"a": {}}', "/a is always empty"),
     (["--columns", "-"], "create table t (a int", "do not end with )"),
 ])
 def test_nothing_is_guessed_in_silence(flags, text, said, registrar):
     assert said in registrar("infer", *flags, input=text).stderr
+
+
+def test_a_definition_may_have_several_lines(registrar):
+    table = "create table t (a\n int, b timestamp\n with time zone\n not null, c text\n character set utf8\n default null)"
+    done = registrar("infer", "--columns", "-", input=table + ";\nalter table t add constraint k unique (a);")
+    assert (fields(done), done.stderr) == ("a:int? b:timestamp-micros c:string?", "")
 
 
 def test_the_items_of_an_array_can_be_the_samples(registrar):
@@ -174,6 +193,7 @@ def test_a_message_with_unknown_fields_becomes_the_next_version(extend, registra
     assert "/gift is added as optional" in done.stderr
     assert run(message, "--register").stdout == "s: version 2, id 2, new\n"
     assert run(message, "--register", "s").stdout == "s: version 2, id 2, unchanged\n"
+    assert "/id stays an int" in run('{"id": 2147483648}').stderr
     assert "/bill stays required" in run('{"id": 1}').stderr
     for misfit, said in [('{"id": "x"}', "allows no string for /id"), ('{"a-b": 1}', '"a-b" cannot be the name')]:
         refused = run(misfit, "--register")

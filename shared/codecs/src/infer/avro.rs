@@ -1,7 +1,7 @@
 //! An Avro schema from samples.
 
 use super::Inferred;
-use super::observed::{JsonKind, Observed, count_type, one_or_list, shown};
+use super::observed::{JsonKind, Observed, count_type, one_or_list, only_null, shown};
 use crate::error::{CodecError, Result};
 use crate::limits::MAX_NAME_BYTES;
 use serde_json::{Value, json};
@@ -61,7 +61,7 @@ impl Inference {
         count_type(&mut self.types)?;
         let mut kinds = observed.kinds();
         if kinds.iter().all(|&kind| kind == JsonKind::Null) {
-            self.notes.push(format!("{} has no value but null, so its type is null", shown(path)));
+            self.notes.push(only_null(path));
         }
         if is_optional || kinds.is_empty() {
             kinds.insert(JsonKind::Null);
@@ -97,6 +97,9 @@ impl Inference {
     fn record(&mut self, name: &str, path: &str, observed: &Observed) -> Result<Value> {
         let name = unused_name(name, &mut self.records);
         check_full_name(&name)?;
+        if observed.members.is_empty() {
+            self.notes.push(format!("{} is always empty, so it is a record without fields", shown(path)));
+        }
         let fields = observed.members.iter().map(|(key, member)| {
             let is_optional = !observed.always_has(member);
             Ok(field(key, self.type_of(&format!("{name}_{key}"), &format!("{path}/{key}"), member, is_optional)?))

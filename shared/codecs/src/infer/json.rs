@@ -1,13 +1,26 @@
 //! A JSON Schema from samples.
 
 use super::Inferred;
-use super::observed::{JsonKind, Observed, count_type, one_or_list};
+use super::observed::{JsonKind, Observed, count_type, one_or_list, only_null};
 use crate::error::Result;
 use serde_json::{Value, json};
 
 pub(super) fn schema(title: &str, top: &Observed) -> Result<Inferred> {
     let schema = described(json!({"$schema": "http://json-schema.org/draft-07/schema#", "title": title}), top, &mut 0)?;
-    Ok(Inferred { schema, notes: Vec::new() })
+    let mut notes = Vec::new();
+    note_nulls(top, "", &mut notes);
+    Ok(Inferred { schema, notes })
+}
+
+/// Names the places where the samples do not tell a type.
+pub(super) fn note_nulls(observed: &Observed, path: &str, notes: &mut Vec<String>) {
+    if observed.kinds().iter().all(|&kind| kind == JsonKind::Null) {
+        notes.push(only_null(path));
+    }
+    let items = observed.items.iter().map(|items| ("*", &**items));
+    for (step, inner) in items.chain(observed.members.iter().map(|(name, member)| (name.as_str(), member))) {
+        note_nulls(inner, &format!("{path}/{step}"), notes);
+    }
 }
 
 /// Adds to `schema` the keywords that describe the values.

@@ -18,7 +18,6 @@ const MAX_EXACT: u64 = 1 << f64::MANTISSA_DIGITS;
 pub(super) enum JsonKind {
     Null,
     Boolean,
-    /// Before the numbers, which would take the string `NaN`.
     String,
     Integer,
     Number,
@@ -45,6 +44,8 @@ impl JsonKind {
 pub(super) struct Observed {
     seen: BTreeSet<JsonKind>,
     pub(super) has_large_number: bool,
+    /// Whether an integer needs more than the 32 bits of Avro's `int`.
+    pub(super) has_long: bool,
     /// The items of all arrays, if there were any.
     pub(super) items: Option<Box<Self>>,
     /// The members of all objects, unless they are a `map`.
@@ -73,6 +74,7 @@ impl Observed {
     pub(super) fn merge(&mut self, other: Self) {
         self.seen.extend(other.seen);
         self.has_large_number |= other.has_large_number;
+        self.has_long |= other.has_long;
         self.objects += other.objects;
         self.holders += other.holders;
         if let Some(items) = other.items {
@@ -172,11 +174,13 @@ impl<'de> Visitor<'de> for Observer<'_> {
 
     fn visit_i64<E: de::Error>(mut self, number: i64) -> std::result::Result<(), E> {
         self.place.has_large_number |= number.unsigned_abs() > MAX_EXACT;
+        self.place.has_long |= i32::try_from(number).is_err();
         self.saw(JsonKind::Integer)
     }
 
     fn visit_u64<E: de::Error>(mut self, number: u64) -> std::result::Result<(), E> {
         self.place.has_large_number |= number > MAX_EXACT;
+        self.place.has_long |= i32::try_from(number).is_err();
         self.saw(if i64::try_from(number).is_ok() { JsonKind::Integer } else { JsonKind::Number })
     }
 
@@ -219,6 +223,10 @@ impl<'de> Visitor<'de> for Observer<'_> {
 /// Returns a single type as it is, and several as a list.
 pub(super) fn one_or_list(types: Vec<Value>) -> Value {
     <[Value; 1]>::try_from(types).map_or_else(Value::Array, |[only]| only)
+}
+
+pub(super) fn only_null(path: &str) -> String {
+    format!("{} has no value but null, so its type is null", shown(path))
 }
 
 /// Names the place of a JSON pointer in a sentence.

@@ -149,6 +149,9 @@ impl<'a> Walk<'a> {
                     self.notes.push(not_compared(path, "another subject defines its type"));
                 }
                 (_, []) => return Err(misfit(path, kind)),
+                (JsonKind::Integer, [one]) if observed.has_long && one.kind() == "int" => {
+                    self.notes.push(format!("{} stays an int, although a sample needs a long", shown(path)));
+                }
                 (JsonKind::Array, [array, ..]) => {
                     self.compare_inner(array.child("/items"), path, observed.items.as_deref())?;
                 }

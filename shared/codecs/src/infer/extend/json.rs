@@ -2,7 +2,7 @@
 
 use super::{Additions, added, misfit, missing, not_compared};
 use crate::error::Result;
-use crate::infer::json::described;
+use crate::infer::json::{described, note_nulls};
 use crate::infer::observed::{JsonKind, Observed, shown};
 use serde_json::{Value, json};
 
@@ -18,6 +18,7 @@ pub(super) fn with_samples(schema: &mut Value, top: &Observed) -> Result<Vec<Str
         {
             properties.insert(name, described(json!({}), &observed, &mut types)?);
             notes.push(added(&path));
+            note_nulls(&observed, &path, &mut notes);
         }
     }
     Ok(notes)

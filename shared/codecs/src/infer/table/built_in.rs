@@ -91,13 +91,17 @@ impl Scalar<'_> {
     }
 
     fn number(&self, dialect: Option<Dialect>) -> Option<Translated> {
+        // A listing such as `information_schema.columns` has the digits in other cells, which a query may have left out.
+        let by_default = |digits| {
+            decimal(digits).map(|(of, _)| (of, Some("has no precision and scale, so it holds only whole numbers")))
+        };
         match (self.arguments, dialect) {
             (Some(arguments), _) => decimal(arguments),
             _ if self.name.starts_with("big") => decimal("77,38"),
             (_, Some(Dialect::BigQuery)) => decimal("38,9"),
-            (_, Some(Dialect::Snowflake)) => decimal("38"),
-            (_, Some(Dialect::MySql)) => decimal("10"),
-            _ => Some(("string".into(), Some("is a string, because no decimal holds every value without a precision"))),
+            (_, Some(Dialect::Snowflake)) => by_default("38"),
+            (_, Some(Dialect::MySql)) => by_default("10"),
+            _ => Some(("string".into(), Some("is a string, because a decimal needs a precision and a scale"))),
         }
     }
 

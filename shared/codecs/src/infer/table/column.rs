@@ -28,13 +28,16 @@ pub(super) struct Column {
 const CONSTRAINTS: &str = "not null default primary unique references check constraint collate generated as comment options \
     auto_increment autoincrement identity on masking tag storage compression charset key";
 
+pub(super) fn begins_constraint(token: &Token) -> bool {
+    CONSTRAINTS.split(' ').any(|word| token.is(word))
+}
+
 impl Column {
     /// Reads what follows the name in the definition of a column: a type and constraints.
     pub(super) fn defined(place: String, name: String, definition: &[Token]) -> Self {
         let top = top_level(definition);
-        let is_constraint = |token: &Token| CONSTRAINTS.split(' ').any(|word| token.is(word));
         let is_qualified = |at: usize| definition[at - 1] == Token::Mark('.');
-        let end = top.iter().find(|&&(at, token)| at > 0 && is_constraint(token) && !is_qualified(at));
+        let end = top.iter().find(|&&(at, token)| at > 0 && begins_constraint(token) && !is_qualified(at));
         let has = |first, second| top.windows(2).any(|pair| pair[0].1.is(first) && pair[1].1.is(second));
         let is_required = has("not", "null") || has("primary", "key") || has("as", "identity");
         let sql_type = definition[..end.map_or(definition.len(), |(at, _)| *at)].to_vec();

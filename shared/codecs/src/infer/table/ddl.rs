@@ -1,16 +1,23 @@
 //! The columns in `CREATE TABLE`, which may stand among other statements, as in a dump.
 
-use super::column::{Column, Description};
-use super::tokens::{Token, enclosed, items, text, with_lines};
+use super::built_in::Scalar;
+use super::column::{Column, Description, begins_constraint};
+use super::tokens::{Token, enclosed, items, text, top_level, with_lines};
+use std::collections::HashSet;
 
 const BEFORE_TABLE: &str =
     "or replace alter global local temp temporary unlogged transient volatile external foreign hybrid iceberg";
+/// What `ALTER TABLE` adds, other than a column.
+const NO_COLUMNS: &str =
+    "constraint primary foreign unique check exclude key index fulltext spatial partition generated";
+/// Words of one definition that may stand before the name of a type, as in `with time zone` and `character set`.
+const BEFORE_TYPES: &str = "with without local character national delete update at";
 
 /// Returns `None` if the text has no such statement.
 pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
     let (tokens, lines) = with_lines(sql);
     let (mut description, mut problem) = (Description::default(), None);
-    let mut statements = 0;
+    let (mut statements, mut names) = (0, HashSet::new());
     for at in 0..tokens.len() {
         match &tokens[at..] {
             [create, kind, rest @ ..] if create.is("create") && kind.is("type") => {
@@ -28,7 +35,7 @@ pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
                 if matches!(&rest[modifiers..], [table, name, ..] if table.is("table") && name.name().is_some()) {
                     statements += 1;
                     let start = at + modifiers + 2;
-                    problem = problem.or(table(&tokens[start..], &lines[start..], &mut description).err());
+                    problem = problem.or(table(&tokens[start..], &lines[start..], &mut names, &mut description).err());
                 }
             }
             _ => {}
@@ -45,10 +52,10 @@ pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
 }
 
 fn changes_columns(rest: &[Token]) -> bool {
-    let words: Vec<_> = rest.iter().take(20).take_while(|token| **token != Token::Mark(';')).collect();
-    let has = |word| words.iter().any(|token| token.is(word));
+    let words: Vec<_> = rest.iter().take(200).take_while(|token| **token != Token::Mark(';')).collect();
+    let has = |word| words.iter().take(20).any(|token| token.is(word));
     let adds_column =
-        has("add") && !["constraint", "primary", "foreign", "unique", "key", "index", "generated"].into_iter().any(has);
+        words.windows(2).any(|pair| pair[0].is("add") && !NO_COLUMNS.split(' ').any(|word| pair[1].is(word)));
     adds_column || ["drop", "rename", "modify", "change", "type", "null"].into_iter().any(has)
 }
 
@@ -61,8 +68,13 @@ fn qualified_name(tokens: &[Token]) -> (String, usize) {
     (text(&tokens[..length]), length)
 }
 
-/// Adds the columns of the statement, which is given from the name on.
-fn table(tokens: &[Token], lines: &[usize], description: &mut Description) -> Result<(), String> {
+/// Adds the columns of the statement, which is given from the name on. `names` has those of the tables that were read.
+fn table(
+    tokens: &[Token],
+    lines: &[usize],
+    names: &mut HashSet<String>,
+    description: &mut Description,
+) -> Result<(), String> {
     let start = if matches!(tokens, [first, second, _, ..] if first.is("if") && second.is("not")) { 3 } else { 0 };
     let (table, length) = qualified_name(&tokens[start..]);
     let mut open = start + length;
@@ -76,10 +88,14 @@ fn table(tokens: &[Token], lines: &[usize], description: &mut Description) -> Re
     }
     let body =
         enclosed(tokens, open).ok_or_else(|| format!("line {line}: the columns of {table} do not end with )"))?;
+    if !names.insert(table.clone()) {
+        return Err(format!("line {line}: {table} is defined again, and only its first definition is read"));
+    }
     let (mut columns, mut keys) = (Vec::new(), Vec::new());
     let mut borrows = tokens.get(open + body.len() + 2).is_some_and(|next| next.is("inherits"));
     for (at, item) in items(body) {
         let place = format!("line {}", lines[open + 1 + at]);
+        description.notes.extend(missing_comma(item, &lines[open + 1 + at..]));
         match item {
             [like, ..] if like.is("like") => borrows = true,
             _ if is_constraint(item) => keys.extend(primary_key(item)),
@@ -100,6 +116,18 @@ fn table(tokens: &[Token], lines: &[usize], description: &mut Description) -> Re
         description.columns.push(Column { table: table.clone(), ..column });
     }
     Ok(())
+}
+
+/// Finds a line within one definition that begins like another column: with a name and a built-in type.
+fn missing_comma(item: &[Token], lines: &[usize]) -> Option<String> {
+    top_level(item).windows(2).find_map(|pair| {
+        let [(at, name), (_, Token::Word(of))] = pair else { return None };
+        let begins_line = *at > 1 && lines[*at] > lines[at - 1];
+        let is_keyword = || begins_constraint(name) || BEFORE_TYPES.split(' ').any(|word| name.is(word));
+        let is_type = || Scalar { name: &of.to_lowercase(), arguments: None, words: "" }.in_avro(None).is_some();
+        let name = name.name().filter(|_| begins_line && !is_keyword() && is_type())?;
+        Some(format!("line {}: {name} is not read as a column, because no comma stands before it", lines[*at]))
+    })
 }
 
 /// Columns may be named `key`, `index` and `exclude`; what stands in the brackets of their types begins with a digit.

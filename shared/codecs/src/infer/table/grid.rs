@@ -62,8 +62,16 @@ fn separated(text: &str, delimiter: u8, lines_above: usize) -> Result<Vec<Row>, 
         let record = record.map_err(|error| error.to_string())?;
         let line = record.position().map_or(Ok(1), |place| usize::try_from(place.line())).unwrap_or_default();
         let cells: Vec<String> = record.iter().map(str::to_owned).collect();
+        let start = record.position().and_then(|place| usize::try_from(place.byte()).ok());
+        let written = start.and_then(|start| text.get(start..)).unwrap_or(text);
+        if cells.iter().any(|cell| cell.contains('\n') && !is_quoted_in(written, cell)) {
+            return Err(format!(
+                "line {}: a cell begins with a quote and does not end with one, so it takes in the rows below",
+                lines_above + line
+            ));
+        }
         if cells.iter().any(|cell| !cell.is_empty())
-            && !cells[0].starts_with('#')
+            && !is_comment(&cells)
             && !cells[0].starts_with("```")
             && !is_count(&cells[0])
         {
@@ -71,6 +79,16 @@ fn separated(text: &str, delimiter: u8, lines_above: usize) -> Result<Vec<Row>, 
         }
     }
     Ok(rows)
+}
+
+/// Whether a cell ends with a quote and has its own quotes doubled. The reader of CSV demands neither.
+fn is_quoted_in(written: &str, cell: &str) -> bool {
+    written.split_once(&cell.replace('"', "\"\"")).is_some_and(|(_, after)| after.trim_start().starts_with('"'))
+}
+
+/// `#` alone, before other cells, is the heading of row numbers.
+fn is_comment(cells: &[String]) -> bool {
+    cells[0].starts_with('#') && (cells[0] != "#" || cells[1..].iter().all(String::is_empty))
 }
 
 /// Whether a line is one such as `(10 rows)` or `10 rows in set`.

@@ -13,8 +13,8 @@ const TYPE: &str = "columntype fulldatatype datatype fieldtype formattype typena
 const NULLABLE: &str = "isnullable nullable null nulls isnull allownull allownulls allowsnull allowsnulls nullallowed nullsallowed \
     nullability optional isoptional mode modifiers";
 const REQUIRED: &str = "notnull isnotnull attnotnull notnullable nonnull nn required isrequired mandatory";
-const PRECISION: &str = "numericprecision dataprecision precision prec";
-const SCALE: &str = "numericscale datascale scale";
+const PRECISION: &str = "numericprecision dataprecision precision prec columnsize size length";
+const SCALE: &str = "numericscale datascale scale decimaldigits decimalplaces decimals";
 const LENGTH: &str = "charactermaximumlength";
 
 const YES: [&str; 5] = ["yes", "y", "true", "t", "1"];
@@ -151,16 +151,25 @@ impl Cells {
                 .map(Some)
                 .map_err(|_| format!("{text:?} is no whole number")),
         };
-        Ok(match written.to_lowercase().as_str() {
-            "array" | "user-defined" if self.inner_type.is_some() => cell(row, self.inner_type).to_owned(),
-            "decimal" | "numeric" | "number" | "dec" | "bignumeric" => {
+        let (name, rest) = written.split_at(written.find([' ', '[']).unwrap_or(written.len()));
+        Ok(match name.to_lowercase().as_str() {
+            "array" | "user-defined" if rest.is_empty() && self.inner_type.is_some() => {
+                cell(row, self.inner_type).to_owned()
+            }
+            "decimal" | "numeric" | "number" | "dec" | "bignumeric" if !rest.trim_start().starts_with('(') => {
+                let digits = cell(row, self.precision);
+                if digits.contains(',') {
+                    return Ok(format!("{name}({digits}){rest}"));
+                }
                 match (number(self.precision)?, number(self.scale)?) {
-                    (Some(precision), Some(scale)) => format!("{written}({precision},{scale})"),
-                    (Some(precision), None) if self.scale.is_some() => format!("{written}({precision})"),
+                    (Some(precision), Some(scale)) => format!("{name}({precision},{scale}){rest}"),
+                    (Some(precision), None) if self.scale.is_some() => format!("{name}({precision}){rest}"),
                     _ => written.to_owned(),
                 }
             }
-            "bit" => format!("bit({})", number(self.length)?.or(number(self.precision)?).unwrap_or(1)),
+            "bit" if rest.is_empty() => {
+                format!("bit({})", number(self.length)?.or(number(self.precision)?).unwrap_or(1))
+            }
             _ => written.to_owned(),
         })
     }
@@ -182,7 +191,9 @@ pub(super) fn of_json(text: &str) -> Option<Result<Description, String>> {
         Ok(Column::defined(format!("the field {name}"), name.to_owned(), &tokens(&definition)))
     });
     let columns = columns.collect::<Result<_, String>>();
-    Some(columns.map(|columns| Description { columns, dialect: Some(Dialect::BigQuery), ..Description::default() }))
+    // Other tools, such as Spark, write `nullable` for the mode, and do not mean the types of BigQuery.
+    let dialect = fields.iter().all(|field| field.get("nullable").is_none()).then_some(Dialect::BigQuery);
+    Some(columns.map(|columns| Description { columns, dialect, ..Description::default() }))
 }
 
 /// Returns the name of a field, and its definition in SQL.
@@ -198,7 +209,12 @@ fn json_column(field: &Value, depth: usize) -> Result<(&str, String), String> {
         }
         None => with_digits(kind, field),
     };
-    match field["mode"].as_str().unwrap_or("NULLABLE").to_uppercase().as_str() {
+    let without_mode = match &field["nullable"] {
+        Value::Null | Value::Bool(true) => "NULLABLE",
+        Value::Bool(false) => "REQUIRED",
+        other => return Err(format!("the field {name}: nullable is true or false, not {other}")),
+    };
+    match field["mode"].as_str().unwrap_or(without_mode).to_uppercase().as_str() {
         "REPEATED" => Ok((name, format!("array<{kind}> not null"))),
         "REQUIRED" => Ok((name, format!("{kind} not null"))),
         "NULLABLE" => Ok((name, kind)),
