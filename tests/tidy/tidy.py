@@ -89,7 +89,7 @@ MAY_USE_OTHERS = {
 # Crates that must not be part of the functions, tests left aside.
 NOT_IN_FUNCTIONS = {"registrar-sources", "saphyr-parser",
                     "registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-config", "clap", "toml", "aws-lc-sys"}
-CODECS = {"registrar-codecs", "apache-avro", "prost-reflect", "jsonschema"}
+CODECS = {"registrar-codecs", "jsonschema"}
 CODECS_OF_FUNCTIONS = {"registrar-read": set(), "registrar-write": set(), "registrar-codec": CODECS, "registrar-ui": CODECS}
 CODECS_OF_FUNCTIONS["registrar-changes"] = set()
 # Features of serde_json are global to a build, and this one would change numbers. Cedar brings `preserve_order`.
