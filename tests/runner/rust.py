@@ -29,7 +29,7 @@ PROOFS = {
     "registrar-crowd": ["crowd"],
     "registrar-faults": ["matrix", "access_budget", "units"],
     "registrar-fuzzing": ["mutations"],
-    "registrar-races": ["explore", "feed", "guards", "kept"],
+    "registrar-races": ["explore", "feed", "guards", "stale"],
 }
 AS_IN_DEBUG = {"opt-level": 0, "codegen-units": 256, "debug-assertions": True, "overflow-checks": True}
 

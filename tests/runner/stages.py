@@ -165,7 +165,7 @@ def test_programs() -> list[Stage]:
     """These run the tests that are written in Rust."""
     ministack = venv("ministack")
     transcripts, explore = proof("registrar/transcripts"), proof("registrar-races/explore")
-    kept = proof("registrar-races/kept")
+    kept = proof("registrar-races/stale")
     matrix, mutations = proof("registrar-faults/matrix"), proof("registrar-fuzzing/mutations")
     return [
         Stage("unit", [f"{RUST} unit"], needs=["unit-build"], quick=True),
