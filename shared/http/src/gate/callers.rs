@@ -126,6 +126,12 @@ pub(crate) fn principal_of(key: &KeyItem) -> Result<Principal, String> {
     Ok(principal)
 }
 
+/// The cursor of a list is encrypted under custom policies, with which it may name a hidden subject.
 pub(crate) fn sealing(caller: Option<&Caller>) -> Sealing<'_> {
-    Some((caller?.policy.seal.as_ref()?, caller?.rights.principal.name()))
+    scan_sealing(caller.filter(|caller| caller.policy.has_custom_policies()))
+}
+
+/// The cursor of a scan is encrypted for every caller, since it is the key of any item of the table.
+pub(crate) fn scan_sealing(caller: Option<&Caller>) -> Sealing<'_> {
+    caller.map(|caller| (&caller.policy.seal, caller.rights.principal.name()))
 }

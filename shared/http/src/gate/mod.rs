@@ -12,7 +12,7 @@ mod passage;
 pub(crate) mod policy;
 mod visitor;
 
-pub(crate) use callers::{Caller, principal_of, sealing};
+pub(crate) use callers::{Caller, principal_of, scan_sealing, sealing};
 pub use credentials::Peer;
 pub use options::{AccessMode, GateOptions};
 pub(crate) use passage::Gate;

@@ -26,8 +26,7 @@ pub(crate) struct CompiledPolicy {
     pub(super) epoch: Epoch,
     grants: Vec<Grants>,
     own: Option<Result<Arc<Policies>, String>>,
-    /// With own policies a cursor may name a hidden subject.
-    pub(crate) seal: Option<Seal>,
+    pub(super) seal: Seal,
 }
 
 impl CompiledPolicy {
@@ -37,8 +36,11 @@ impl CompiledPolicy {
         let grants = options.grants.iter().cloned().chain(parse_grants(&stored.grants).inspect_err(log)).collect();
         let sources = [("file", options.policy_text.trim()), ("table", stored.cedar.trim())];
         let own = sources.iter().any(|(_, text)| !text.is_empty()).then(|| Policies::parse(&sources).inspect_err(log));
-        let seal = own.as_ref().map(|_| Seal::new(&stored.epoch)).transpose()?;
-        Ok(Self { epoch: stored.epoch, grants, own, seal })
+        Ok(Self { epoch: stored.epoch, grants, own, seal: Seal::new(&stored.epoch)? })
+    }
+
+    pub(super) fn has_custom_policies(&self) -> bool {
+        self.own.is_some()
     }
 
     pub(crate) fn rights(&self, mut principal: Principal, options: &GateOptions) -> Rights {

@@ -12,7 +12,7 @@ mod time_limit;
 mod usage;
 pub(crate) mod web_ui;
 
-use crate::gate::{Caller, Gate, sealing};
+use crate::gate::{Caller, Gate, scan_sealing, sealing};
 use crate::protocol::answer_limit::AnswerRoom;
 use crate::protocol::context_prefix::ContextPrefix;
 use crate::protocol::failure::Failure;
@@ -331,6 +331,7 @@ impl HttpService {
         // It has parsed before. The handler has seen it with the context of the path put in.
         let sent =
             || Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default().only(|name| route.takes(name));
+        let sealing = if route.scans { scan_sealing } else { sealing };
         let link = next.map(|next| cursor::link(sent(), sealing(caller.as_ref()), next)).transpose()?;
         let reply = Reply::success(route.about.success.status, media_type, body)
             .max_age(max_age)

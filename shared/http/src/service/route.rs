@@ -43,6 +43,8 @@ pub struct Route {
     pub(crate) is_secret: bool,
     /// Whether it obeys `If-Match` and `If-None-Match`.
     pub(crate) is_conditional: bool,
+    /// Whether it scans the table, so that its cursor is always encrypted.
+    pub(crate) scans: bool,
     handler: &'static dyn Handler,
 }
 
@@ -144,6 +146,7 @@ impl Route {
             tells_state: false,
             is_secret: false,
             is_conditional: false,
+            scans: false,
             handler,
         }
     }
@@ -231,6 +234,12 @@ impl Route {
     /// It writes a setting, and obeys `If-Match` and `If-None-Match`.
     pub(crate) const fn conditional(mut self) -> Self {
         self.is_conditional = true;
+        self
+    }
+
+    /// It scans the table, and reads its cursor with `scan_sealing`.
+    pub(crate) const fn scans(mut self) -> Self {
+        self.scans = true;
         self
     }
 

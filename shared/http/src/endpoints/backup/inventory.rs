@@ -1,14 +1,14 @@
 //! The list of everything in the table.
 
 use super::GROUP;
-use crate::gate::sealing;
+use crate::gate::scan_sealing;
 use crate::protocol::cursor;
 use crate::protocol::parameters::{CURSOR, Parameter, flag};
 use crate::protocol::shape::Shape::Named;
 use crate::service::call::{Answer, Answered, Call, json};
 use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
-use registrar_access::Action;
+use registrar_access::{Action, AuthMethod, Resource};
 use registrar_api as api;
 use registrar_registry::InventoryPage;
 use registrar_store::InventoryItem;
@@ -28,12 +28,19 @@ pub(crate) static GET: Route = Route::get(
         success: Success::json("One page. It may be empty although more follow.", Named(api::Inventory::NAME)),
     },
 )
-.details("It scans the table. What the caller may not read is counted, and not named.")
+.details("It scans the table, so anonymous reading does not include it. What the caller may not read is counted, but not named.")
 .query(&[&HISTORY, &CURSOR])
+.scans()
 .unkept();
 
 async fn get(call: Call) -> Answer {
-    let after = cursor::read(&call.query, sealing(call.caller.as_ref()), address)?;
+    // Anonymous reading must not let strangers scan the table, or count its API keys and audit events.
+    let is_stranger =
+        call.caller.as_ref().is_some_and(|caller| caller.rights.principal.method() == AuthMethod::Anonymous);
+    if is_stranger && !call.options().gate.only_reports() {
+        call.registry().demand(Action::ReadAudit, Resource::Registry)?;
+    }
+    let after = cursor::read(&call.query, scan_sealing(call.caller.as_ref()), address)?;
     let InventoryPage { items, hidden_scopes, hidden_deks, next } =
         call.registry().inventory(after.as_ref(), call.query.flag(&HISTORY)).await?;
     let mut page = api::Inventory { hidden_subjects: hidden_scopes, hidden_deks, ..api::Inventory::default() };
