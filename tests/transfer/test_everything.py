@@ -1,4 +1,5 @@
 """What a copy has beside versions and settings, a complete backup, and the restore of a part."""
+import base64
 import json
 from pathlib import Path
 
@@ -151,6 +152,77 @@ def test_what_the_caller_cannot_see_is_counted(start):
     ended = run("export", known_as("team", closed), "--bundle", "bundle")
     hidden = {kind: ended.answer["notCopied"][f"{kind} that the caller may not read"] for kind in ("subjects", "DEKs")}
     assert hidden == {"subjects": 3, "DEKs": 1} and "secret" not in ended.notes + Path("bundle").read_text()
+
+
+def test_the_cursor_of_the_inventory_is_encrypted(start):
+    closed, ann, team = start(**CLOSED), {"X-Forwarded-User": "ann"}, {"X-Forwarded-User": "team"}
+    own = base64.urlsafe_b64encode(b'["A","B"]').decode().rstrip("=")
+    assert closed.get("/x/inventory?cursor=" + own, headers=team).status == 400
+    count = 0
+    while "link" not in (first := closed.get("/x/inventory", headers=team)).headers:
+        assert count < 5000
+        for _ in range(200):
+            count += 1
+            assert closed.post(f"/subjects/secret{count}/versions", {"schema": record(f"R{count}")}, headers=ann).status == 200
+    cursor = first.headers["link"].partition("cursor=")[2].partition(">")[0]
+    assert not base64.urlsafe_b64decode(cursor + "==").startswith(b'["')
+    key = closed.post("/x/keys", {"principal": "app", "roles": ["viewer=orders"]}, headers=ann).json["key"]
+    ended = run("export", closed, "--bundle", "bundle", env={"REGISTRAR_API_KEY": key})
+    assert ended.answer["notCopied"]["subjects that the caller may not read"] == count
+
+
+def test_anonymous_reading_exports_without_a_scan(start):
+    closed = start(**CLOSED, REGISTRAR_ANONYMOUS_READ="true")
+    known_as("ann", closed).register("orders", A)
+    assert closed.get("/x/inventory").status == 401
+    ended = run("export", closed, "--bundle", "bundle")
+    assert ended.answer["versions"] == 1 and "may be missing" in ended.notes
+
+
+def refusing(registry, part, status):
+    return Front(registry, lambda call: (status, {"error_code": status, "message": "no"}) if part in call.path else call.forward())
+
+
+def test_a_server_that_may_not_scan_its_table_is_copied_from_and_to(source, target):
+    source.register("orders", A)
+    ended = run("import", refusing(target, "/x/inventory", 500), "--from", refusing(source, "/x/inventory", 500).url)
+    assert target.versions() == source.versions() and "may be missing" in ended.notes
+
+
+def register_encrypted(registry):
+    rule = {"name": "e", "kind": "TRANSFORM", "type": "ENCRYPT", "mode": "WRITEREAD", "params": {"encrypt.kek.name": "own"}}
+    registry.register("orders", A, ruleSet={"domainRules": [rule]})
+
+
+def test_deks_that_may_not_be_read_are_a_difference(source, target):
+    register_encrypted(source)
+    add_entries(source)
+    ended = run("import", target, "--from", refusing(source, "/deks/", 403).url, status=3)
+    assert ended.kinds("differences") == {("orders", "kek")}
+
+
+def test_a_complete_backup_fails_without_its_deks(start):
+    source = known_as("ann", start(**CLOSED))
+    add_entries(source)
+    run("export", refusing(source, "/deks/", 403), "--bundle", "bundle", "--complete", status=5)
+    assert not Path("bundle").exists()
+
+
+def test_a_bundle_without_the_kek_of_a_rule_warns(source, target):
+    register_encrypted(source)
+    run("export", source, "--bundle", "bundle")
+    assert Path("bundle").read_text().startswith('{"format":"registrar-bundle","version":1}')
+    assert "encrypted fields cannot be read" in run("import", target, "--from-bundle", "bundle").notes
+    target.must("POST", KEKS, {"name": "own", "kmsType": "local-kms", "kmsKeyId": "own"})
+    assert "encrypted fields" not in run("import", target, "--from-bundle", "bundle").notes
+
+
+def test_a_kek_that_may_not_be_created_does_not_stop_the_schemas(source, start):
+    source.register("orders", A)
+    source.must("POST", KEKS, {"name": "own", "kmsType": "local-kms", "kmsKeyId": "own"})
+    target = known_as("team", start(**CLOSED | {"REGISTRAR_GRANTS": json.dumps({"proxy:team": ["operator=:.team:*"]})}))
+    ended = run("import", target, "--from", source.url, "--map-context", ".=.team", status=3)
+    assert ended.kinds("differences") == {(":.:", "kek")} and list(target.versions()) == [(":.team:orders", 1)]
 
 
 @pytest.mark.parametrize("loss", ["soft", "permanent", "one version"])

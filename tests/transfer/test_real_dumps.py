@@ -41,6 +41,15 @@ def test_a_dump_of_karapace_keeps_ids_and_producers(target, name):
             assert [target.must("POST", path + end, body)["id"] for end in ("", "/versions")] == [one["id"]] * 2, key
 
 
+def test_a_number_that_karapace_may_have_respelled_is_reported(target):
+    ended = load(target, recorded("karapace/kcat-K.dump"))
+    warnings = [line for line in ended.notes.splitlines() if "respelled" in line]
+    assert sum("clicks-value" in line for line in warnings) == 2 and not any("point.json" in line for line in warnings)
+    assert ended.answer["notCopied"]["original spellings of numbers in JSON Schemas"] == len(warnings)
+    text = target.must("GET", "/schemas/ids/14")["schema"].replace("10000000000.0", "1e10")
+    assert target.post("/subjects/clicks-value", {"schemaType": "JSON", "schema": text}).status == 404
+
+
 def comparable(answer):
     if isinstance(answer, list):
         return sorted(json.dumps(comparable(one), sort_keys=True) for one in answer)

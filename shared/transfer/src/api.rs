@@ -222,9 +222,9 @@ pub(crate) fn is_odd_schema(answer: &Response<Bytes>) -> bool {
         || matches!(code, Some(ErrorCode::InvalidSchema | ErrorCode::SchemaTooLarge))
 }
 
-/// Returns whether an answer refuses one request for what it has, or because the registry lacks the feature.
+/// Returns whether an answer refuses one request for what it has, for a missing permission, or because the registry lacks the feature.
 pub(crate) fn is_refusal(answer: &Response<Bytes>) -> bool {
-    matches!(answer.status().as_u16(), 400 | 404 | 405 | 409 | 413 | 422 | 501)
+    matches!(answer.status().as_u16(), 400 | 403 | 404 | 405 | 409 | 413 | 422 | 501)
 }
 
 pub(crate) fn is_unsupported(answer: &Response<Bytes>) -> bool {

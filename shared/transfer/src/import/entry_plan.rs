@@ -165,11 +165,8 @@ fn call(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
     }
 }
 
-/// Finds the KEKs that the rules of a source name, which neither that source could show nor the target has.
+/// Finds the KEKs that the rules of a source name, which neither that source nor the target has.
 pub(super) async fn missing_keks(api: &Api, source: &Inventory) -> Result<Vec<Finding>, Failure> {
-    if !source.hides_keks {
-        return Ok(Vec::new());
-    }
     let of_versions = source.versions.iter().flat_map(|(key, one)| {
         one.content.metadata.iter().chain(&one.content.rule_set).map(move |value| (&key.subject, value))
     });
@@ -181,8 +178,9 @@ pub(super) async fn missing_keks(api: &Api, source: &Inventory) -> Result<Vec<Fi
             value.as_array().into_iter().flatten().chain(value.as_object().into_iter().flat_map(|all| all.values()));
         open.extend(inner.map(|inner| (subject, inner)));
     }
+    named.retain(|(_, name)| !source.entries.contains_key(&EntryKey::of_registry(EntryKind::Kek, *name)));
     let known = if named.is_empty() { None } else { api.list(calls::keks()).await? }.unwrap_or_default();
-    let why = "the target lacks it, so encrypted fields cannot be read; import from the source's URL with the right to read KEKs";
+    let why = "the target lacks it, so encrypted fields cannot be read; import from the source's URL with permission to read KEKs and DEKs";
     let missing = named.into_iter().filter(|(_, name)| !known.iter().any(|known| known == name));
     Ok(missing.map(|(subject, name)| Finding::new("kek", subject, format!("{name}: {why}"))).collect())
 }

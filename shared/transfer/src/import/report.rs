@@ -39,7 +39,9 @@ impl Comparison {
     pub(super) async fn of(api: &Api, source: &Inventory, target: &Inventory) -> Result<Self, Failure> {
         let mut comparison = Self { not_copied: source.left_out.clone(), ..Self::default() };
         comparison.compare_entries(source, target);
-        comparison.differences.extend(entry_plan::missing_keks(api, source).await?);
+        if source.hides_keks {
+            comparison.differences.extend(entry_plan::missing_keks(api, source).await?);
+        }
         comparison.compare_versions(source, target);
         for subject in source.subjects() {
             let [wanted, found] = [source, target].map(|inventory| inventory.versions_of(subject).count());

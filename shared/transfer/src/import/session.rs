@@ -1,6 +1,6 @@
 //! The steps of an import: read and plan, write, finish. A watch repeats the first two.
 
-use super::entry_plan::EntryPlan;
+use super::entry_plan::{self, EntryPlan};
 use super::following::Following;
 use super::journal::{Journal, JournalFile};
 use super::preflight::{ImportPlan, Preflight};
@@ -255,6 +255,15 @@ impl<'a> Session<'a> {
         let is_left = |one: &&Subject| target.own_mode(one) == Some(IMPORT) && source.own_mode(one) != Some(IMPORT);
         for subject in source.subjects().into_iter().filter(is_left) {
             (self.options.note)(&format!("{subject} was in IMPORT before this import, and stays so"));
+        }
+        // An export of an earlier release has no KEKs. It is only a warning, since a rule may name a KEK before it exists.
+        if self.source.api().is_none() && !source.hides_keks {
+            match entry_plan::missing_keks(&self.api, source).await {
+                Ok(missing) => self.say_once(missing.iter().map(|finding| format!("warning: {finding}"))),
+                Err(failure) => {
+                    self.say_once([format!("warning: the KEKs that rules name were not checked: {failure}")]);
+                }
+            }
         }
         let mut comparison = Comparison::of(&self.api, source, &target).await?;
         comparison.written = self.written;

@@ -160,6 +160,7 @@ impl Source {
         let mut inventory = mapping.apply(inventory)?;
         drop_wide_import_modes(&mut inventory);
         if sorts_keys {
+            texts::note_respelled_numbers(&mut inventory);
             texts::normalize_json_subjects(&mut inventory, &top, mapping)?;
         }
         let may_be_normalized = author == Author::Registry && !sorts_keys;

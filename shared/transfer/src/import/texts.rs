@@ -6,6 +6,7 @@ use crate::inventory::{Inventory, SettingKind};
 use crate::soundness::parsed;
 use crate::version::{Content, VersionKey};
 use registrar_formats::Schema;
+use registrar_formats::json_text::{Json, JsonSyntax};
 use registrar_model::Subject;
 use serde_json::Value;
 
@@ -109,6 +110,34 @@ fn has_order(content: &Content) -> bool {
 
 fn is_normal(source: &Inventory, key: &VersionKey) -> bool {
     parsed(source, key).is_ok_and(|schema| schema.normalized().is_ok_and(|normal| normal.text() == schema.text()))
+}
+
+/// Names the JSON Schemas that a producer may spell otherwise than the source has stored them.
+///
+/// Karapace stores `1e10` as `10000000000.0` and `1.50` as `1.5`, and finds either spelling. The producer's own is lost, so
+/// nothing can tell whether the target will find it.
+pub(super) fn note_respelled_numbers(source: &mut Inventory) {
+    let live = source.versions.iter().filter(|(_, one)| !one.deleted && one.content.schema_type == "JSON");
+    let found: Vec<_> = live.filter_map(|(key, one)| Some((key.clone(), some_float(&one.content.schema)?))).collect();
+    source.leave_out("original spellings of numbers in JSON Schemas", found.len());
+    for (key, number) in found {
+        source.notes.insert(format!(
+            "warning: {key} has the number {number}, which the source may have respelled; a producer that spells it differently will not find this version"
+        ));
+    }
+}
+
+/// Returns a number of a JSON text that has a fraction or an exponent.
+fn some_float(text: &str) -> Option<String> {
+    let json = Json::parse(text, JsonSyntax { comments: false, non_finite: true }).ok()?;
+    let mut open = vec![json.root()];
+    while let Some(value) = open.pop() {
+        if let Some(number) = value.as_number().filter(|number| number.contains(['.', 'e', 'E'])) {
+            return Some(number.to_owned());
+        }
+        open.extend(value.items().chain(value.members().map(|(_, member)| member)));
+    }
+    None
 }
 
 /// Sets `normalize` for the subjects of JSON Schemas, so that they are found in any order of keys. At the top level it would

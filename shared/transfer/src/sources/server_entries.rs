@@ -23,7 +23,10 @@ pub(crate) async fn read_source(
         return Ok(());
     }
     match read_key_registry(api, inventory, skips, complete).await {
-        Err(failure) if failure.exit == Exit::Denied => {
+        // A complete backup without its DEKs would be found out only when it is needed.
+        Err(failure) if failure.exit == Exit::Denied && !complete => {
+            // On the target, a KEK without its DEKs would look like a successful copy.
+            inventory.entries.retain(|key, _| key.kind != EntryKind::Kek);
             inventory.hides_keks = true;
             inventory.notes.insert(format!("not copied: KEKs and DEKs, if there are any: {failure}"));
         }
