@@ -104,7 +104,9 @@ def test_unused_lists_what_nobody_has_fetched_and_nothing_refers_to(serve, regis
     credentials = {"region_name": "us-east-1", "aws_access_key_id": "test", "aws_secret_access_key": "test"}
     table = boto3.resource("dynamodb", endpoint_url=dynamodb, **credentials).Table(name)
     for item in table.scan()["Items"]:
-        if item["pk"] in ("USE", "USE/./3"):
+        if item["pk"] == "META" and "us" in item:
+            table.put_item(Item=item | {"us": item["us"] - 40})
+        elif item["pk"] == "USE/./3":
             table.put_item(Item=item | {"dy": item["dy"] - 40})
         elif item["sk"].startswith("V#"):
             table.put_item(Item=item | {"ts": item["ts"] - 40 * DAY})
@@ -117,6 +119,18 @@ def test_unused_lists_what_nobody_has_fetched_and_nothing_refers_to(serve, regis
     registry.register("long-ago", "int")
     flushed(registry)
     assert "long-ago" in unused(30).stdout
+
+    # The first day is recorded only in part.
+    assert "cannot tell about 40 days" in unused(40).stderr
+
+    # A restart with the setting keeps the period, and one without it ends the period.
+    for env, is_kept in [(ON, True), ({}, False)]:
+        server.stop()
+        serve("--table", name, "--endpoint", dynamodb, env=env).stop()
+        server = serve("--table", name, "--endpoint", dynamodb, env=ON)
+        flushed(Registry(server.url))
+        done = unused(30)
+        assert (done.returncode == 0, "cannot tell about 30 days" in done.stderr) == (is_kept, not is_kept), done.stderr
 
 
 def test_nothing_is_recorded_until_it_is_configured(serve, registrar):

@@ -81,7 +81,8 @@ impl Unused {
             note(&format!("{subject} is left out, because it is an alias"));
             return Ok(Vec::new());
         }
-        if usage.since.is_none_or(|since| since > from) {
+        // The record lacks the first hours of the day on which it begins.
+        if usage.since.is_none_or(|since| since.saturating_add(DAY_MILLIS) > from) {
             let since =
                 usage.since.map_or("has not begun".into(), |since| format!("begins on {}", plain(&day(Some(since)))));
             return Err(format!("the record of fetches {since}, so it cannot tell about {} days", self.days).into());

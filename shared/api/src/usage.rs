@@ -12,7 +12,7 @@ pub const UNCOUNTED_HEADER: &str = "x-registrar-uncounted";
 pub struct SubjectUsage<'a> {
     /// The subject, with its context unless that is the default one.
     pub subject: Text<'a>,
-    /// The day on which the record has begun; absent if it has not.
+    /// The day on which recording began, or began again after the setting was off; absent if it has not begun.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<u64>,
     /// The versions, soft-deleted ones too, by number.

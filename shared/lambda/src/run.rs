@@ -132,6 +132,9 @@ pub(crate) async fn init(
     if timeout_at(end, service.prepare()).await.is_err() {
         tracing::warn!("the policy was not read at init");
     }
+    if store.saw_fetch_record() && timeout_at(end, service.end_incomplete_usage()).await.is_err() {
+        tracing::warn!("the recorded period of usage was not ended at init");
+    }
     if wants_feed && !store.expects_feed() {
         timeout_at(end, turn_feed_on(&service, &store))
             .await

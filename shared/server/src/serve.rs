@@ -85,6 +85,11 @@ pub async fn serve(options: ServeOptions) -> Result<(), String> {
     let noting = (settings.http.records_usage && may_write).then(|| service.clone());
     if let Some(service) = noting.clone() {
         tokio::spawn(crate::usage::keep_storing(service));
+    } else if may_write {
+        if store.saw_fetch_record() {
+            service.end_incomplete_usage().await;
+        }
+        tokio::spawn(crate::usage::keep_ending(service.clone()));
     }
     let acceptor = Acceptor::new(service, &settings.http, long_work);
     if let Some(metrics) = metrics {

@@ -5,12 +5,21 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 const PAUSE: Duration = Duration::from_secs(1);
+const HOUR: Duration = Duration::from_hours(1);
 
 /// Writes for ever. A second without a new fetch costs no call of the table.
 pub(crate) async fn keep_storing(service: HttpService) {
     loop {
         service.store_fetches().await;
         sleep(PAUSE).await;
+    }
+}
+
+/// For a server that records no usage: another server of the table may begin a record at any time.
+pub(crate) async fn keep_ending(service: HttpService) {
+    loop {
+        sleep(HOUR).await;
+        service.end_incomplete_usage().await;
     }
 }
 

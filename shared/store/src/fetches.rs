@@ -3,12 +3,15 @@
 
 use crate::protocol::key::escape;
 use crate::table::attributes::{Attributes, number};
-use crate::table::{Change, Item, Range, Test};
+use crate::table::{Change, Edit, Item, Range, Test};
 use crate::{Key, Store, StoreError};
 use registrar_model::{ContextName, Guid, SchemaId};
+use std::sync::atomic::Ordering;
 
-pub(crate) const FETCHES_PK: &str = "USE";
+const FETCHES_PK: &str = "USE";
 const DAY: &str = "dy";
+/// The first day of the record. It is in the layout item, which every process reads at its start anyway.
+const SINCE: &str = "us";
 
 /// The schema of a fetch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -85,13 +88,32 @@ impl Store {
     /// Notes the day on which the record of fetches begins, unless it has begun.
     pub async fn begin_fetches(&self, day: u64) -> Result<(), StoreError> {
         if self.fetches_since().await?.is_none() {
-            self.update(Key::FetchesSince, Change::Put(vec![(DAY, number(day))]), Some(Test::Absent)).await?;
+            let change = Change::Update(vec![Edit::Set(SINCE, number(day))]);
+            self.update(Key::Layout, change, Some(Test::Below(SINCE, 1))).await?;
         }
         Ok(())
     }
 
-    /// The day on which the record of fetches has begun.
+    /// Ends the record of fetches, so that the next one has a later beginning. The noted fetches stay. Returns whether there was one.
+    pub async fn end_fetches(&self) -> Result<bool, StoreError> {
+        if self.fetches_since().await?.is_none() {
+            return Ok(false);
+        }
+        self.update(Key::Layout, Change::Update(vec![Edit::Remove(SINCE)]), Some(Test::Above(SINCE, 0))).await?;
+        Ok(true)
+    }
+
+    /// The day since which fetches are recorded without a known interruption.
     pub async fn fetches_since(&self) -> Result<Option<u64>, StoreError> {
-        self.get(&Key::FetchesSince).await?.map(|item| Attributes::of(&item).number(DAY)).transpose()
+        self.get(&Key::Layout).await?.map_or(Ok(None), |item| Attributes::of(&item).optional_number(SINCE))
+    }
+
+    /// Whether the table had a record of fetches when this process last read the layout. It makes no read.
+    pub fn saw_fetch_record(&self) -> bool {
+        self.shared.saw_fetch_record.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn note_fetch_record_in(&self, layout: &Item) {
+        self.shared.saw_fetch_record.store(layout.get(SINCE).is_some(), Ordering::Relaxed);
     }
 }

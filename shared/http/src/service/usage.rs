@@ -8,7 +8,7 @@ use registrar_access::AuthMethod;
 use registrar_api::UNCOUNTED_HEADER;
 use registrar_store::{ByteCache, FetchedSchema, LastFetch};
 use std::hash::{Hash, Hasher};
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tracing::field::display;
 use xxhash_rust::xxh3::Xxh3Default;
@@ -24,12 +24,13 @@ pub(crate) struct FetchNotes {
     /// The last day by the hash of schema, kind and principal.
     noted: ByteCache<u64, u64>,
     pending: Mutex<Vec<(FetchedSchema, LastFetch)>>,
-    has_begun: AtomicBool,
+    /// The last day on which this process made sure that the record has begun. Another process may end it at any time.
+    begun_on: AtomicU64,
 }
 
 impl FetchNotes {
     pub(crate) fn new() -> Self {
-        Self { noted: ByteCache::new(NOTED_BYTES), pending: Mutex::default(), has_begun: AtomicBool::new(false) }
+        Self { noted: ByteCache::new(NOTED_BYTES), pending: Mutex::default(), begun_on: AtomicU64::new(0) }
     }
 
     fn pending(&self) -> MutexGuard<'_, Vec<(FetchedSchema, LastFetch)>> {
@@ -79,11 +80,26 @@ impl HttpService {
         }
     }
 
+    /// Ends the record of fetches if this process could add to it and does not, since the record then lacks the fetches served here.
+    pub async fn end_incomplete_usage(&self) {
+        if self.shared.fetches.is_some() || !self.stores_fetches() {
+            return;
+        }
+        match self.shared.registry.store().for_request(&self.deadline()).end_fetches().await {
+            Ok(true) => tracing::warn!("REGISTRAR_USAGE is off in this process, so the recorded period of usage ends"),
+            Ok(false) => {}
+            Err(error) => {
+                tracing::warn!(%error, "REGISTRAR_USAGE is off, and the recorded period of usage was not ended");
+            }
+        }
+    }
+
     async fn write_pending(&self, notes: &FetchNotes) -> Result<(), registrar_store::StoreError> {
         let store = || self.shared.registry.store().for_request(&self.deadline());
-        if !notes.has_begun.load(Relaxed) {
-            store().begin_fetches(store().runtime().now_millis() / DAY_MILLIS).await?;
-            notes.has_begun.store(true, Relaxed);
+        let today = self.shared.registry.store().runtime().now_millis() / DAY_MILLIS;
+        if notes.begun_on.load(Relaxed) != today {
+            store().begin_fetches(today).await?;
+            notes.begun_on.store(today, Relaxed);
         }
         loop {
             let (store, batch): (_, Vec<_>) = (store(), notes.pending().iter().take(SIDE_BY_SIDE).cloned().collect());

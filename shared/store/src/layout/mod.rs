@@ -94,6 +94,7 @@ impl Store {
     async fn read_layout(&self, write_if_absent: bool) -> Result<Layout, StoreError> {
         if let Some(item) = self.get(&Key::Layout).await? {
             self.note_switch_in(&item)?;
+            self.note_fetch_record_in(&item);
             return decode(&item);
         }
         let first = || [first_items(Layout::Current), self.new_epochs(0..COPIES)].concat();

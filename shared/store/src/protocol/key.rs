@@ -14,7 +14,7 @@ use crate::contexts::key::CONTEXTS_PK;
 use crate::drafts::key::{DRAFTS, draft_sk};
 use crate::exporters::key::{EXPORTERS_PK, exporter_sk, marks_pk, marks_prefix, progress_sk};
 use crate::feed::key::{FEED_PK, LOG_PK, Lane, letters_pk, position_sk, progress_pk};
-use crate::fetches::{FETCHES_PK, FetchKind, FetchedSchema, fetches_pk};
+use crate::fetches::{FetchKind, FetchedSchema, fetches_pk};
 use crate::kept::epochs::answer_epoch_pk;
 use crate::key_registry::key::{KEKS_PK, dek_sk, deks_pk};
 use crate::references::intent::IntentId;
@@ -131,8 +131,6 @@ pub enum Key {
     ExportMarks(u64, Subject, u32),
     /// The day on which a principal has last fetched a schema.
     Fetch(FetchedSchema, FetchKind, String),
-    /// The day on which the record of fetches has begun.
-    FetchesSince,
     Policy,
     /// One copy of the policy's epoch.
     Epoch(u8),
@@ -210,7 +208,6 @@ impl Key {
             Self::Exporter(_) | Self::ExporterProgress(_) => EXPORTERS_PK.to_owned(),
             Self::ExportMarks(instance, ..) => marks_pk(*instance),
             Self::Fetch(schema, ..) => fetches_pk(schema),
-            Self::FetchesSince => FETCHES_PK.to_owned(),
             Self::Policy => POLICY_PK.to_owned(),
             Self::Epoch(copy) => epoch_pk(*copy),
             Self::AnswerEpoch(shard) => answer_epoch_pk(*shard),
@@ -276,7 +273,6 @@ impl Key {
             Self::Census(counter) => census_sk(*counter),
             Self::CensusBase => BASE_SK.to_owned(),
             Self::KeyCopy(..)
-            | Self::FetchesSince
             | Self::Policy
             | Self::Epoch(_)
             | Self::AnswerEpoch(_)
