@@ -161,6 +161,30 @@ def test_a_secret_is_sealed_never_answered_and_used(serve, registrar, tmp_path):
     assert registrar("verify", "--data", "ours").returncode == 0
 
 
+def test_a_token_url_is_one_listed_url_and_a_header_is_a_secret(serve, tmp_path):
+    url = serve().url
+    source = Registry(serve("--key-file", key_file(tmp_path), env={"REGISTRAR_EXPORTER_DESTINATIONS": f"{url},{url}/token"}).url)
+    setting = "bearer.auth.issuer.endpoint.url"
+    for token_url in (f"{url}/token,{url}", f"{url}/token//", f" {url}/token"):
+        status, refusal = source.ask("POST", "/exporters", {"name": "copy", "config": {"schema.registry.url": url, setting: token_url}})
+        assert status == 409 and f"{setting} is not listed" in refusal["message"], token_url
+    source.export(url, config={setting: f"{url}/token/", "request.header.Authorization": "Bearer made-up"})
+    assert source.get("/exporters/copy/config")["request.header.Authorization"] == "[hidden]"
+
+
+def test_the_status_the_commands_and_the_web_ui_say_that_keks_are_not_copied(pair, registrar):
+    source, destination = pair
+    source.export(destination.url)
+    assert "warning" not in source.status()
+    source.do("POST", "/dek-registry/v1/keks", {"name": "k", "kmsType": "local-kms", "kmsKeyId": "id"})
+    source.settle()
+    assert "cannot decrypt" in source.status()["warning"] and "trace" not in source.status()
+    assert "cannot decrypt" in source.page("exporters")
+    for words in (["create", "second", "--to", destination.url], ["status", "copy"], ["list"]):
+        done = registrar("exporters", *words, "--url", source.url)
+        assert (done.returncode, done.stderr.count("cannot decrypt")) == (0, 1), words
+
+
 def test_the_command_makes_every_call_and_the_web_ui_shows_state_and_lag(pair, registrar, tmp_path):
     source, destination = pair
 

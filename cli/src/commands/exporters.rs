@@ -3,7 +3,7 @@
 use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
-use crate::output::{Output, date_time, facts, plain, table};
+use crate::output::{Output, date_time, facts, note, plain, table};
 use clap::{Args, Subcommand};
 use registrar_client::{Call, RegistryClient, Transport, calls};
 use registrar_identity::read_secret_text;
@@ -106,7 +106,13 @@ impl Exporters {
         match self.command {
             ExportersCommand::List => list(&client, output).await,
             ExportersCommand::Create(exporter) => {
-                change(calls::create_exporter(exporter.body(Map::new())?), "created").await
+                change(calls::create_exporter(exporter.body(Map::new())?), "created").await?;
+                // The exporter exists, so a failure of this request must not fail the command.
+                match client.call(calls::exporter_status(&exporter.name).read_as::<Value>()).await {
+                    Ok(status) => warn(&status),
+                    Err(failure) => note(&format!("its state is unknown: {failure}")),
+                }
+                Ok(())
             }
             ExportersCommand::Get(Named { name }) => {
                 let exporter = client.call(calls::exporter(&name).whole()).await?.json;
@@ -115,6 +121,7 @@ impl Exporters {
             }
             ExportersCommand::Status(Named { name }) => {
                 let status = client.call(calls::exporter_status(&name).read_as::<Value>()).await?;
+                warn(&status);
                 output.show(&status, &facts(&status, ["name", "state", "offset", "lag", "trace"]))
             }
             ExportersCommand::Update(exporter) => {
@@ -175,6 +182,12 @@ impl Settings {
     }
 }
 
+fn warn(status: &Value) {
+    if let Some(warning) = status["warning"].as_str() {
+        note(&format!("warning: {warning}"));
+    }
+}
+
 fn shown_settings(config: &Value) -> String {
     facts(config, config.as_object().into_iter().flat_map(|settings| settings.keys().map(String::as_str)))
 }
@@ -190,5 +203,7 @@ async fn list(client: &RegistryClient, output: Output) -> Result<(), Failure> {
         rows.push([&status["name"], &status["state"], &status["lag"], &stepped, &status["trace"]].map(plain));
         all.push(status);
     }
+    // The warning is about the registry, so all exporters have the same.
+    all.iter().take(1).for_each(warn);
     output.show(&all.into(), &table(&rows))
 }

@@ -60,4 +60,7 @@ pub struct ExporterStatus<'a> {
     /// How many changes it has yet to copy; absent while it compares all subjects. Only in registrar.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lag: Option<u64>,
+    /// What this registry has and the destination will lack, such as KEKs. It does not stop the exporter. Only in registrar.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warning: Option<Text<'a>>,
 }

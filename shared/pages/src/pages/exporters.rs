@@ -52,6 +52,7 @@ fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>) 
         html! {
             (badge(&status.state))
             @if let Some(trace) = &status.trace { p { samp { (cut::line(trace)) } } }
+            @if let Some(warning) = &status.warning { p { "Warning: " (warning) "." } }
             @if page.may_change(Action::ManageExporters, Resource::Registry) { (post(page, PageName::Exporters, &switch)) }
         },
         html! {

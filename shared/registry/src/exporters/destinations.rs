@@ -40,13 +40,15 @@ impl Destinations {
     pub fn check<'a>(&self, exporter: &'a ExporterItem) -> Result<Vec<&'a str>, String> {
         let destination = exporter.setting(EXPORTER_URL).ok_or_else(|| format!("{EXPORTER_URL} is missing"))?;
         let token_url = exporter.setting(EXPORTER_TOKEN_URL).filter(|url| !url.is_empty());
-        for (name, list) in [(EXPORTER_URL, Some(destination)), (EXPORTER_TOKEN_URL, token_url)] {
-            if list.into_iter().flat_map(urls).any(|url| !self.0.iter().any(|listed| listed == url)) {
-                return Err(format!(
-                    "{name} is not listed in REGISTRAR_EXPORTER_DESTINATIONS (on AWS, ExporterDestinations)"
-                ));
+        let demand = |name: &str, url: &str| {
+            if self.0.iter().any(|listed| listed == url) {
+                return Ok(());
             }
-        }
+            Err(format!("{name} is not listed in REGISTRAR_EXPORTER_DESTINATIONS (on AWS, ExporterDestinations)"))
+        };
+        urls(destination).try_for_each(|url| demand(EXPORTER_URL, url))?;
+        // The token URL is requested as it is written, so it cannot be a list. Some servers need a slash at its end.
+        token_url.map_or(Ok(()), |url| demand(EXPORTER_TOKEN_URL, url.strip_suffix('/').unwrap_or(url)))?;
         Ok(urls(destination).collect())
     }
 }

@@ -11,7 +11,19 @@ use std::collections::BTreeMap;
 pub const HIDDEN: &str = "[hidden]";
 const MAX_BYTES: usize = 32 << 10;
 /// A setting with one of these in its name is a secret.
-const SECRET_WORDS: [&str; 7] = ["user.info", "password", "secret", "auth.token", ".key", "jaas", "credential."];
+const SECRET_WORDS: [&str; 11] = [
+    "user.info",
+    "password",
+    "passphrase",
+    "secret",
+    "auth.token",
+    ".key",
+    "_key",
+    "apikey",
+    "jaas",
+    "credential.",
+    "header.",
+];
 
 /// The members of an exporter that a request sets. It has no `Debug`, since it holds secrets.
 #[derive(Clone, Default)]
