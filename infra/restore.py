@@ -4,6 +4,7 @@ Needs boto3, and takes credentials and region from the environment or the profil
 """
 import argparse
 import contextlib
+import os
 import sys
 import time
 from datetime import datetime
@@ -12,6 +13,7 @@ import boto3
 from botocore.exceptions import BotoCoreError, ClientError
 
 LAST_ID = 2**31 - 1
+CACHE_EPOCHS = 16
 
 
 def moment(text):
@@ -33,6 +35,7 @@ def protect(dynamodb, arguments):
     print("waiting for %s; if this ends early, run: restore.py protect %s" % (arguments.target, arguments.target), file=sys.stderr)
     dynamodb.get_waiter("table_exists").wait(**table, WaiterConfig={"Delay": 20, "MaxAttempts": 4320})
     doubt_counts_and_hints(dynamodb, table)
+    replace_cache_epochs(dynamodb, table)
     dynamodb.update_table(**table, DeletionProtectionEnabled=True)
     enable_recovery(dynamodb, table)
     enable_expiry(dynamodb, table)
@@ -49,6 +52,15 @@ def doubt_counts_and_hints(dynamodb, table):
         # A table of an earlier release, or an empty one, lacks the item and claims nothing.
         with contextlib.suppress(dynamodb.exceptions.ConditionalCheckFailedException):
             dynamodb.update_item(**table, Key={"pk": {"S": pk}, "sk": {"S": sk}}, ConditionExpression="attribute_exists(pk)", **change)
+
+
+def replace_cache_epochs(dynamodb, table):
+    """Registrations change no epoch, so the restored ones would validate cached responses about versions that the restore has lost."""
+    for shard in range(CACHE_EPOCHS):
+        # A table of layout 2 has none, and must not get any.
+        with contextlib.suppress(dynamodb.exceptions.ConditionalCheckFailedException):
+            dynamodb.update_item(**table, Key={"pk": {"S": "EPO/%d" % shard}, "sk": {"S": "#"}}, ConditionExpression="attribute_exists(pk)",
+                                 UpdateExpression="SET ep = :new", ExpressionAttributeValues={":new": {"B": os.urandom(16)}})
 
 
 def enable_recovery(dynamodb, table):

@@ -32,6 +32,10 @@ def register(client, subject, size):
     return client.post("/subjects/%s/versions" % subject, {"schema": schema}).json["id"]
 
 
+def cache_epochs(dynamodb, table):
+    return {item["ep"]["B"] for item in dynamodb.scan(TableName=table)["Items"] if item["pk"]["S"].startswith("EPO/")}
+
+
 def drill(checks, endpoint):
     dynamodb, table = boto3.client("dynamodb"), Stack("default").one("GlobalTable")
     dynamodb.create_table(TableName="source", **{key: table[key] for key in ("BillingMode", "AttributeDefinitions", "KeySchema")})
@@ -41,6 +45,7 @@ def drill(checks, endpoint):
         register(client, "orders", 1)
         before = client.get("/subjects/orders/versions/1").json
         printed = script("table", "source", "restored", "--time", "2026-12-01T09:30:00Z").stdout
+        checks.equal(len(cache_epochs(dynamodb, "restored") - cache_epochs(dynamodb, "source")), 16, "no cache epoch repeats")
         lost = [register(client, ":.other:s%d" % size, size) for size in (2, 3, 4)]
         client.delete("/subjects/orders")
         client.delete("/subjects/orders?permanent=true")
