@@ -66,7 +66,7 @@ class Measurement:
         if missing > 0:
             sample(self.server, rows.NEW_SUBJECT, self.fresh(missing), "printed", 64, on_answer=self.add_key)
         if name == "100k-off":
-            self.server.env = {"REGISTRAR_CACHE_BYTES": "0"}
+            self.server.env = {"REGISTRAR_CACHE_BYTES": "0", "REGISTRAR_RESPONSE_CACHE_BYTES": "0"}
             self.server.restart()
 
     def add_key(self, name, answer):
