@@ -42,7 +42,7 @@ Parameters:
   AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600,
     Description: "Seconds by which a revocation may count late. More than 0 saves reads of the table." }
   MaxStalenessSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 300,
-    Description: "Seconds for which a kept answer to a read is used without asking the table. Changes and revocations may count that late." }
+    Description: "Seconds for which a cached response to a read is sent without checking the table. Changes and revocations may take effect that late." }
   AuditDays: { Type: Number, Default: "400", MinValue: 0, MaxValue: 36500,
     Description: "Days the table keeps an audit event. 0 records none." }
   AuditLogGroup: { Type: String, Default: "", AllowedPattern: '[\w./#-]{0,512}',

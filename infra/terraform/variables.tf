@@ -185,7 +185,7 @@ variable "access_cache_seconds" {
 }
 
 variable "max_staleness_seconds" {
-  description = "Seconds for which a kept answer to a read is used without asking the table."
+  description = "Seconds for which a cached response to a read is sent without checking the table."
   type        = number
   default     = 0
 }

@@ -21,7 +21,7 @@ class Bench:
 
     def start(self, traced=False):
         """Restarts the process; returns the milliseconds until it was ready."""
-        env = {**TRACED, "REGISTRAR_ANSWER_CACHE_BYTES": "0"} if traced else {}
+        env = {**TRACED, "REGISTRAR_RESPONSE_CACHE_BYTES": "0"} if traced else {}
         log = open(self.log, "wb") if traced else None
         self.server = Serve("--listen", "127.0.0.1:0", "--data", self.data, env=env, log=log)
         return self.server.ready_ms

@@ -74,7 +74,7 @@ def kept_answers(rows):
     if any(dollars > most for dollars, most in zip(lines[0][-2:], TARGETS)):
         sys.exit("a million fetches by id cost %s dollars; the targets are %s" % (lines[0][-2:], TARGETS))
     head = ["", "warm read units", "cold", "warm", "warm, `PlatformLog=false`", "the same, within `MaxStalenessSeconds`"]
-    return table("Kept answers: dollars for a million requests by function URL", head, lines)
+    return table("Cached responses: dollars for a million requests by function URL", head, lines)
 
 
 def example(rows):

@@ -1,6 +1,6 @@
-"""Measures `registrar serve` with kept answers against its targets: `docs/reference/performance.md`.
+"""Measures `registrar serve` with cached responses against its targets: `docs/reference/performance.md`.
 
-Prints a table. A wrong answer fails the run; a target that is not met does not.
+Prints a table. A wrong response fails the run; a target that is not met does not.
 """
 import argparse
 import contextlib
@@ -79,9 +79,9 @@ def new_schemas(options: argparse.Namespace, cleanup: contextlib.ExitStack) -> I
         names, count = rows.names(), options.subjects // 10
         return lambda: float(sample(caller, rows.NEW_SUBJECT, itertools.islice(names, count), "once", CONNECTIONS)["cpu_us"])
 
-    base = start(cleanup, "base", program=options.before, env=None if options.before else {"REGISTRAR_ANSWER_CACHE_BYTES": "0"})
+    base = start(cleanup, "base", program=options.before, env=None if options.before else {"REGISTRAR_RESPONSE_CACHE_BYTES": "0"})
     found = compare(registering(start(cleanup, "data")), registering(base), options.repeats)
-    yield f"new schema, × {'the older program' if options.before else 'without kept answers'}", found.cost, found.base, found.ratio, AS_FAST
+    yield f"new schema, × {'the older program' if options.before else 'without the cache'}", found.cost, found.base, found.ratio, AS_FAST
 
 
 def table(options: argparse.Namespace, cleanup: contextlib.ExitStack) -> Iterator[Row]:

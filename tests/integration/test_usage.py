@@ -40,7 +40,7 @@ def test_each_way_to_fetch_counts_for_the_id_in_its_context(serve, ask, kind):
     guid = quiet.register(":.team:orders", "int")["guid"]
     quiet.register("same-id", "long")
     request = (ask[0], ask[1].replace("GUID", guid), *ask[2:])
-    # The second request may get a kept response.
+    # The second request may get a cached response.
     quiet.do(*request)
     Registry(server.url).do(*request)
     until(lambda: users(quiet, ":.team:orders") == {1: [("anonymous", kind)]})
@@ -63,6 +63,22 @@ def test_principals_are_named_only_to_those_who_may_read_the_audit(serve, regist
     [seen] = app.get("/x/usage?subject=orders")["versions"]
     assert "users" not in seen and 0 <= time.time() * 1000 - seen["lastDay"] < 2 * DAY
     assert stranger.ask("GET", "/x/usage?subject=orders")[0] == 403
+
+
+def test_a_revoked_key_that_asks_for_a_cached_response_is_no_user(serve, registrar, tmp_path):
+    create = ("keys", "create", "--data", tmp_path / "data", "--output", "json", "--principal")
+    made = [json.loads(registrar(*create, name, "--role", role).stdout) for name, role in [("admin", "administrator"), ("app", "viewer")]]
+    server = serve("--data", tmp_path / "data", env=ON)
+    admin, app = (Registry(server.url, {"X-API-Key": one["key"]}) for one in made)
+    app.get("/subjects")
+    assert admin.ask("DELETE", f"/x/keys/{made[1]['id']}")[0] == 204
+    admin.register("orders", "string")
+    # An epoch validates a cached response only after the process has known it for two seconds.
+    time.sleep(2.1)
+    admin.get("/schemas/ids/1")
+    assert app.ask("GET", "/schemas/ids/1")[0] == 401
+    flushed(admin)
+    assert {principal for principal, _ in users(admin, "orders")[1]} == {"key:admin"}
 
 
 def test_the_web_ui_and_the_commands_warn_of_recent_use_and_are_no_use_themselves(serve, registrar):

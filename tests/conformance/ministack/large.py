@@ -49,7 +49,7 @@ def a_long_answer_is_read_once():
     """Both texts compress to a few bytes, so they have the same items. Only the second answer has more than 32 KB."""
     paths = ["/schemas/ids/1", "/schemas/ids/1/schema", "/subjects/s/versions/1", "/subjects/s/versions/latest",
              "/subjects/s/versions/1?format=resolved", "/schemas"]
-    calls, cold = {}, {**CREDENTIALS, "REGISTRAR_ANSWER_CACHE_BYTES": "0"}
+    calls, cold = {}, {**CREDENTIALS, "REGISTRAR_RESPONSE_CACHE_BYTES": "0"}
     for length in (30_000, 100_000):
         with Engine() as engine, Serve(*engine.arguments("once-%d" % length), env=cold) as server:
             with Serve(*engine.arguments("once-%d" % length), env=CREDENTIALS) as writer:

@@ -158,7 +158,7 @@ def kinds(server, attack, polite, wanted):
 ONCE = {"references", "pages", "messages", "content rules"}
 # These store enough to fill the caches, which come on top of the memory of requests. Each gets a server with small ones.
 FILLING = {"pages", "messages", "content rules", "search terms"}
-SMALL_CACHES = {"REGISTRAR_CACHE_BYTES": "8000000", "REGISTRAR_SCHEMA_CACHE_BYTES": "8000000", "REGISTRAR_ANSWER_CACHE_BYTES": "4000000"}
+SMALL_CACHES = {"REGISTRAR_CACHE_BYTES": "8000000", "REGISTRAR_SCHEMA_CACHE_BYTES": "8000000", "REGISTRAR_RESPONSE_CACHE_BYTES": "4000000"}
 
 
 def normal(where, polite, wanted):

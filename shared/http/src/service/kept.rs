@@ -1,4 +1,4 @@
-//! Answers that are kept, by the bytes of their requests (`docs/internals/kept-answers.md`).
+//! Answers that are kept, by the bytes of their requests (`docs/internals/response-cache.md`).
 //!
 //! A request finds its answer behind the gate, where one read confirms it. If it needs no read, `serve` asks before anything else.
 
@@ -38,7 +38,7 @@ pub struct KeptOptions {
 impl KeptOptions {
     pub(crate) fn read(values: &Values) -> Self {
         Self {
-            bytes: values.get(&declared::REGISTRAR_ANSWER_CACHE_BYTES),
+            bytes: values.get(&declared::REGISTRAR_RESPONSE_CACHE_BYTES),
             staleness: Duration::from_secs(values.get(&declared::REGISTRAR_MAX_STALENESS_SECONDS)),
             dropped: None,
         }
@@ -148,8 +148,11 @@ impl HttpService {
         if let Some(kept) = answers.get(&question).filter(admits) {
             let media_type = super::media_type_for(route, parts, body)?;
             if Box::pin(registry.store().confirm(&kept.grounds, !route.writes)).await.map_err(RegistryError::from)? {
-                kept.replay.count();
-                self.note_fetch(&kept.reply, caller.as_ref(), parts);
+                // The confirmation has settled this. If the key or the policy has changed, the gate discards the response.
+                if Box::pin(registry.store().proviso_holds()).await.map_err(RegistryError::from)? {
+                    kept.replay.count();
+                    self.note_fetch(&kept.reply, caller.as_ref(), parts);
+                }
                 return Ok(kept.reply.clone().media_type(media_type));
             }
             answers.remove(&question);

@@ -38,11 +38,11 @@ settings! {
     /// The cache of the embedded database takes at most this many bytes. 0 turns it off.
     REGISTRAR_CACHE_BYTES: Number<usize> = Number { default: 64_000_000, least: 0, most: None }, read_by(Serve);
 
-    /// Kept answers take at most this many bytes, and at most an eighth of a function's memory. 0 turns them off.
-    REGISTRAR_ANSWER_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None };
+    /// The response cache takes at most this many bytes, and at most an eighth of a function's memory. 0 turns it off.
+    REGISTRAR_RESPONSE_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None };
 
-    /// A kept answer to a read is used for this many seconds without asking the table. A delete, a new latest version or a revoked key
-    /// may go unnoticed for that long. Writes and "not found" are always current.
+    /// A cached response to a read is sent for this many seconds without checking the table. A delete, a new latest version or a
+    /// revoked key may go unnoticed for that long. Writes and "not found" are always current.
     REGISTRAR_MAX_STALENESS_SECONDS: Number<u64> = Number { default: 0, least: 0, most: Some(300) };
 
     /// The cache of schema texts, hashes and parsed schemas takes at most this many bytes. 0 turns it off.

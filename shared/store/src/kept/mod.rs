@@ -1,4 +1,4 @@
-//! What lets a process keep answers, and prove them with one small read (`docs/internals/kept-answers.md`).
+//! What lets a process keep answers, and prove them with one small read (`docs/internals/response-cache.md`).
 //!
 //! Writers raise the `epochs`. A process notes what it has seen of them in its `sightings`. The `trace` of a request turns its reads
 //! into the `grounds` of its answer, which a `shared_read` confirms for later requests.
