@@ -1,4 +1,4 @@
-"""The table of a stack, the rights on it, and the update of a stack of 0.1.0."""
+"""The table of a stack, the rights on it, and the update of a stack of an earlier release."""
 import json
 from pathlib import Path
 
@@ -88,3 +88,13 @@ def the_update_of_a_stack_of_the_first_release_keeps_table_and_url(variant):
     same((new.outputs["Url"], new.outputs["TableName"]), (old["url"], "registrar-Table-1"))
     uses(new, "registrar-Table-1")
     same({key: Stack(variant).one("GlobalTable")[key] for key in old["keys"]}, old["keys"])
+
+
+@on("default")
+def the_update_of_a_stack_of_the_second_release_keeps_its_resources(variant):
+    old = json.loads(Path(__file__).with_name("stack-0.2.0.json").read_text())
+    new = Stack(variant, **old["parameters"])
+    same({name: new.resources.get(name, {}).get("Type") for name in old["types"]}, old["types"])
+    # CloudFormation replaces a REST API for no property, and a table for its name or keys.
+    same(new.one("GlobalTable"), old["table"])
+    same({name: new.outputs.get(name) for name in old["outputs"]}, old["outputs"])
