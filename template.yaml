@@ -1,8 +1,8 @@
 AWSTemplateFormatVersion: "2010-09-09"
 Transform: AWS::Serverless-2016-10-31
 Description: >-
-  registrar, a Confluent-compatible schema registry: two Lambda functions over one DynamoDB table, nothing that runs
-  when nobody asks. See docs/operate/aws.md.
+  registrar, a Confluent-compatible schema registry: a read function, a write function and up to three optional ones
+  over one DynamoDB table. See docs/operate/aws.md.
 
 Metadata:
   # W1100 says that CloudFormation reads no YAML merges. `sam build` writes them out.

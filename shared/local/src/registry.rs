@@ -46,7 +46,7 @@ impl LocalRegistry {
         Ok(Self { client: RegistryClient::InProcess(Box::new(owner)), hosted, threads })
     }
 
-    /// Returns the typed client, which needs no network and has every right. [`calls`](crate::calls) has its calls.
+    /// Returns the typed client, which needs no network and has every permission. [`calls`](crate::calls) has its calls.
     pub fn client(&self) -> &RegistryClient {
         &self.client
     }

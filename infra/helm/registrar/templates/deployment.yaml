@@ -2,7 +2,7 @@
 {{- fail "Only one server can use a volume. Set table.name for more replicas." }}
 {{- end }}
 {{- if and (eq .Values.auth.access "keys") (not (or .Values.auth.usersSecret .Values.auth.issuers .Values.table.name .Values.volume.existingClaim)) }}
-{{- fail "Nobody could sign in to a new volume. Set auth.usersSecret or auth.issuers, or auth.access=anonymous for an open registry." }}
+{{- fail "Nobody could sign in to a new volume. Set auth.usersSecret or auth.issuers, or auth.access=anonymous to run without authentication." }}
 {{- end }}
 {{- /* Each secret, by the folder below /etc/registrar in which it appears. */}}
 {{- $secrets := dict }}

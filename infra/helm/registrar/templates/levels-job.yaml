@@ -1,7 +1,7 @@
 {{- $levels := .Values.compatibility }}
 {{- if $levels.subjects }}
 {{- if and (eq .Values.auth.access "keys") (not $levels.credentialsSecret) }}
-{{- fail "compatibility.subjects needs compatibility.credentialsSecret, unless the registry is open." }}
+{{- fail "compatibility.subjects needs compatibility.credentialsSecret, unless auth.access is anonymous or report-only." }}
 {{- end }}
 {{- if and $levels.privateCa (not .Values.tls.secret) }}{{ fail "compatibility.privateCa needs tls.secret." }}{{ end }}
 {{- $host := $levels.host | default (include "registrar.name" .) }}
