@@ -108,6 +108,12 @@ def test_tls_credentials_and_roles(serve, doctor, registrar, tmp_path):
     (403, {"message": "Missing Authentication Token"}, "the front", 5),
     (403, {"message": "Credential should be scoped to a valid region."}, "the region", 5),
     (502, {"message": "Internal server error"}, "the function", 6),
+    # The gateway responses of template.yaml have an error code.
+    (403, {"error_code": 403, "message": "User: anonymous is not authorized to perform: execute-api:Invoke"}, "the fence", 5),
+    (403, {"error_code": 403, "message": "Missing Authentication Token"}, "the front", 5),
+    (403, {"error_code": 403, "message": "The event is not from a front that REGISTRAR_FRONTS names"}, "the front", 5),
+    (502, {"error_code": 502, "message": "The function failed or is throttled"}, "the function", 6),
+    (504, {"error_code": 504, "message": "No answer in time; a write may have taken effect"}, "the front", 6),
     (500, {"error_code": 50001, "message": "Error in the backend datastore"}, "the role or the region", 6),
     (200, "<html>\x1b[2J", "the URL", 3),
 ])
@@ -115,6 +121,25 @@ def test_a_refusal_gets_its_likely_cause(status, body, cause, exit_status, docto
     seen, checks = doctor(front(lambda *_: (status, {}, (body if isinstance(body, str) else json.dumps(body)).encode())))
     assert seen == exit_status and checks["registry"]["likelyCause"].startswith(cause + ":"), checks
     assert statuses(checks, "left out")[-1] == "the other checks"
+
+
+@pytest.mark.parametrize(("headers", "cause"), [
+    ({}, "a limit of the server"), ({"x-amzn-ErrorType": "TooManyRequestsException"}, "the front")])
+def test_throttling_by_the_gateway_is_told_from_that_by_the_registry(headers, cause, doctor, front):
+    _, checks = doctor(front(lambda *_: (429, headers, b'{"error_code": 429, "message": "Too Many Requests"}')))
+    assert checks["registry"]["likelyCause"].startswith(cause + ":"), checks
+
+
+def test_a_wrong_key_is_not_called_good_where_it_is_only_reported(serve, doctor):
+    status, checks = doctor(serve("--in-memory", "--access", "report-only").url, env={"REGISTRAR_API_KEY": "rk_wrong"})
+    assert (status, statuses(checks, "warning"), checks["permissions"]["status"]) == (0, ["credentials"], "left out"), checks
+
+
+def test_a_size_limit_that_the_operator_has_chosen_is_no_failure(serve, doctor, registrar):
+    server = serve()
+    assert registrar("rules", "add", "--preset", "production", "--url", server.url).returncode == 0
+    status, checks = doctor(server.url, "--write")
+    assert (status, statuses(checks, "left out")[-1]) == (0, "large schema") and is_empty(server), checks
 
 
 def test_a_closed_port(doctor):

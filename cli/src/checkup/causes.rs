@@ -1,4 +1,4 @@
-//! From a failed request to its likely cause. Gateways have no error codes, so their messages decide.
+//! From a failed request to its likely cause. A gateway's error codes say no more than its status, so its messages decide.
 
 use super::report::Problem;
 use crate::failure::{Exit, Failure};
@@ -28,7 +28,8 @@ const OF_NETWORK: [(&str, &str); 6] = [
 ];
 
 /// Words in a refusal of API Gateway, a function URL or a load balancer, and what they mean.
-const OF_FRONT: [(&str, &str); 6] = [
+const OF_FRONT: [(&str, &str); 7] = [
+    ("REGISTRAR_FRONTS", "the front: the function does not accept its events; add it to REGISTRAR_FRONTS"),
     ("valid region", "the region: the request is signed for another one; set sigv4_region to that of the URL"),
     ("security token", "the credentials: those of AWS are invalid or have expired; sign in again"),
     (
@@ -60,7 +61,8 @@ pub(super) fn refused(response: &Response<Bytes>) -> Problem {
     let body: Value = serde_json::from_slice(response.body()).unwrap_or_default();
     let raw = String::from_utf8_lossy(response.body());
     let message = body["message"].as_str().or(body["Message"].as_str()).unwrap_or(raw.trim());
-    let (status, code) = (response.status(), body["error_code"].as_u64());
+    let status = response.status();
+    let code = body["error_code"].as_u64().filter(|&code| !is_of_gateway(response, code));
     let cause = match code {
         Some(code) => of_registry(status.as_u16(), code),
         None => find(&OF_FRONT, message).unwrap_or_else(|| of_front(status.as_u16())),
@@ -71,6 +73,12 @@ pub(super) fn refused(response: &Response<Bytes>) -> Problem {
         _ => Exit::Failed,
     };
     Problem { exit, seen: format!("{status}: {}", message.chars().take(QUOTED).collect::<String>()), cause, code }
+}
+
+/// The templates give API Gateway's own errors the registry's form, with the status as the code. A registry never uses the codes 502
+/// and 504, and 403 only for browsers. For the other codes, the gateway's header decides.
+fn is_of_gateway(response: &Response<Bytes>, code: u64) -> bool {
+    matches!(code, 403 | 502 | 504) || response.headers().contains_key("x-amzn-errortype")
 }
 
 fn find(causes: &[(&str, &'static str)], message: &str) -> Option<&'static str> {
@@ -108,7 +116,9 @@ fn of_front(status: u16) -> &'static str {
         500 => {
             "the role: the gateway may not invoke the function, or the function ends without a response; see its log"
         }
-        502 => "the function: it cannot start; its log names a missing setting, or a program for another processor",
+        502 => {
+            "the function: its concurrency is 0 or used up, or it cannot start; its log names an invalid setting or an old table"
+        }
         503 | 504 => "the front: it reaches no server in time; a function in a VPC needs a route to DynamoDB",
         _ => NO_REGISTRY,
     }

@@ -10,7 +10,7 @@ use registrar_client::{Call, calls};
 use registrar_net::Proxies;
 use std::time::{Duration, Instant};
 
-/// An action that only this role and those above it have, and what it lets a caller do.
+/// For each role, an action that the roles below it lack, and what it lets a caller do.
 const RIGHTS: [(Action, &str); 4] = [
     (Action::ReadSubject, "read"),
     (Action::RegisterSchema, "register"),
@@ -20,6 +20,9 @@ const RIGHTS: [(Action, &str); 4] = [
 
 /// A subject that only a grant on the whole registry or on the default context covers.
 const ANY_SUBJECT: &str = "registrar-doctor";
+
+/// The principal of a request without credentials, and in the mode report-only of one with wrong credentials.
+const ANONYMOUS: &str = "anonymous";
 
 /// Every registry has this call, and it needs the storage and the credentials.
 fn cheapest() -> Call<Vec<String>> {
@@ -70,6 +73,10 @@ async fn credentials(probe: &Probe<'_>) -> Result<Outcome, Problem> {
         Rights::Unchecked => {
             Outcome::Warning("none are needed, so everybody who reaches the URL can change the registry".to_owned())
         }
+        Rights::Judged(verdict) if verdict.principal == ANONYMOUS => Outcome::Warning(
+            "they are missing or wrong, but the request was served; see REGISTRAR_ACCESS and REGISTRAR_ANONYMOUS_READ"
+                .to_owned(),
+        ),
         Rights::Judged(verdict) => Outcome::Passed(format!("the principal is {}", verdict.principal)),
     })
 }
@@ -80,6 +87,9 @@ async fn rights(probe: &Probe<'_>) -> Result<Outcome, Problem> {
         let Rights::Judged(verdict) = probe.rights(action, ANY_SUBJECT).await? else {
             return Ok(Outcome::LeftOut("only a registrar that requires authentication explains them".to_owned()));
         };
+        if verdict.principal == ANONYMOUS && verdict.roles.is_empty() {
+            return Ok(Outcome::LeftOut("they need valid credentials".to_owned()));
+        }
         allowed.extend(verdict.allowed.then_some(words));
         roles = verdict.roles;
     }

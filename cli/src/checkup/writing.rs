@@ -23,8 +23,8 @@ use std::time::Instant;
 const LARGE_BYTES: usize = 650_000;
 const WRITERS: usize = 8;
 const ROUNDS: usize = 5;
-const TWO_REGISTRIES: &str =
-    "the front or the region: a cache, a replica or a second registry answers some of the requests";
+const TWO_REGISTRIES: &str = "the front or the region: a cache, a replica or a second registry answers some of the requests, or \
+     REGISTRAR_MAX_STALENESS_SECONDS allows old responses";
 const FRONT_RECODES: &str = "the front: it changes bodies; a REST API needs the binary media type */*";
 const ROLE: &str =
     "the role: --write needs the role operator on the whole registry, so that it can remove what it writes";
@@ -165,7 +165,14 @@ impl Scratch<'_> {
 
     async fn large_schema(&self) -> Result<Outcome, Problem> {
         let doc: String = std::iter::repeat_with(fastrand::alphanumeric).take(LARGE_BYTES).collect();
-        self.read_back("large", self.register("large", &doc).await?, &doc, FRONT_RECODES).await?;
+        let id = match self.register("large", &doc).await {
+            // The operator has chosen this limit, and the whole request has reached the registry.
+            Err(problem) if matches!(problem.code, Some(42209 | 42261)) => {
+                return Ok(Outcome::LeftOut("a content rule or a size limit of the registry refuses it".to_owned()));
+            }
+            registered => registered?,
+        };
+        self.read_back("large", id, &doc, FRONT_RECODES).await?;
         Ok(Outcome::Passed(format!("{} KB were registered and read back", LARGE_BYTES / 1_000)))
     }
 

@@ -7,7 +7,7 @@ use crate::help::online;
 use clap::Args;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar doctor https://abc123.execute-api.eu-west-1.amazonaws.com/live", "registrar doctor --profile production --write"]))]
+#[command(after_help = online(&["registrar doctor https://abc123.execute-api.eu-west-1.amazonaws.com/prod", "registrar doctor --profile production --write"]))]
 pub(crate) struct Doctor {
     /// Address of the registry, in place of --url
     #[arg(value_name = "URL", conflicts_with = "url")]
