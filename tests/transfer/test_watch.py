@@ -31,6 +31,27 @@ def test_it_stops_when_the_source_reaches_the_range(source, target):
         assert "the source is at 1000" in command.end(2).notes
 
 
+def test_only_the_first_and_the_last_round_scan_the_tables(source, target):
+    paths = []
+
+    def note(call):
+        paths.append(call.path)
+        return call.forward()
+
+    def scans():
+        return sum(path.startswith("/x/inventory") for path in paths)
+
+    with watch(Front(source, note), Front(target, note)) as command:
+        at_first = scans()
+        source.register("s", B)
+        source.configure("only-settings", compatibility="NONE")
+        command.until(lambda: target.versions() == source.versions())
+        assert scans() == at_first > 0
+        command.process.terminate()
+        command.end(0)
+    assert target.must("GET", "/config/only-settings") == {"compatibilityLevel": "NONE"}
+
+
 def test_it_follows_every_change_also_after_a_kill(source, target):
     changes = [
         lambda: source.register("s", B),

@@ -57,7 +57,7 @@ impl Export {
         let key = self.signing_key.as_deref().map(SigningKey::read).transpose()?;
         let access = if self.complete { server_entries::read_access(api).await? } else { Vec::new() };
         let also = self.also.iter().map(|name| Subject::parse(name)).collect();
-        let reading = Reading { with_history: self.complete, like: None };
+        let reading = Reading { with_history: self.complete, ..Reading::default() };
         let mut inventory = Box::pin(server::read_without(api, &also, &|_| false, reading)).await?;
         Box::pin(server_entries::read_source(api, &mut inventory, &|_| false, self.complete)).await?;
         inventory.entries.extend(access);

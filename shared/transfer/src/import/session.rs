@@ -11,6 +11,7 @@ use crate::api::Api;
 use crate::entries::EntryKind;
 use crate::finding::Finding;
 use crate::inventory::{IMPORT, Inventory, SettingKind};
+use crate::sources::catalog::Catalog;
 use crate::sources::server::Reading;
 use crate::sources::{glue, server, server_entries};
 use crate::{files, soundness};
@@ -41,6 +42,10 @@ pub(super) struct Session<'a> {
     /// What the target has refused in the last round.
     refused: Vec<Finding>,
     following: Following,
+    /// Whether this round is one of a watch between its first and its last. Such a round scans no table.
+    is_between: bool,
+    /// What the last scan of the target has found.
+    catalog: Option<Catalog>,
 }
 
 impl<'a> Session<'a> {
@@ -63,6 +68,8 @@ impl<'a> Session<'a> {
             written: 0,
             refused: Vec::new(),
             following: Following::default(),
+            is_between: false,
+            catalog: None,
         }
     }
 
@@ -78,6 +85,7 @@ impl<'a> Session<'a> {
     }
 
     pub(super) async fn read(&mut self, with_entries: bool) -> Result<Round, Failure> {
+        self.is_between = !with_entries;
         let wanted = Box::pin(self.source.read(self.options, with_entries, &mut self.following)).await?;
         self.say_once(wanted.inventory.notes.iter().cloned());
         self.scopes.extend(wanted.inventory.scopes());
@@ -87,12 +95,17 @@ impl<'a> Session<'a> {
         Ok(round)
     }
 
-    async fn read_target(&self, source: &Inventory) -> Result<Inventory, Failure> {
+    async fn read_target(&mut self, source: &Inventory) -> Result<Inventory, Failure> {
         let (api, complete) = (&self.api, self.options.complete);
         let access = if complete { server_entries::read_access(api).await? } else { Vec::new() };
-        let reading = Reading { with_history: complete, like: Some(source) };
+        let reading = Reading { with_history: complete, skips_catalog: self.is_between, like: Some(source) };
         let mut target = Box::pin(server::read_without(api, &self.scopes, &|_| false, reading)).await?;
         Box::pin(server_entries::read_target(api, &mut target, source, complete)).await?;
+        if self.is_between {
+            target.catalog.clone_from(&self.catalog);
+        } else {
+            self.catalog.clone_from(&target.catalog);
+        }
         target.entries.extend(access);
         texts::canonicalize_foreign(&mut target);
         Ok(target)

@@ -178,8 +178,10 @@ async fn read_server(
     with_entries: bool,
 ) -> Result<Inventory, Failure> {
     let access = if *complete { server_entries::read_access(api).await? } else { Vec::new() };
-    let (skips, reading) =
-        (|subject: &Subject| mapping.skips(subject), Reading { with_history: *complete, like: None });
+    let (skips, reading) = (
+        |subject: &Subject| mapping.skips(subject),
+        Reading { with_history: *complete, skips_catalog: !with_entries, like: None },
+    );
     let mut inventory = server::read_without(api, also, &skips, reading).await?;
     if with_entries {
         server_entries::read_source(api, &mut inventory, &skips, *complete).await?;

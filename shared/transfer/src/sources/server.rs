@@ -23,6 +23,8 @@ const FEW_SCOPES: usize = 200;
 pub(crate) struct Reading<'a> {
     /// Whether the times and authors of versions and associations are read.
     pub(crate) with_history: bool,
+    /// Whether the catalog is left unread, since it costs a scan of the whole table. Every scope is then asked for by itself.
+    pub(crate) skips_catalog: bool,
     /// An inventory that probably has the same texts, which are then held only once.
     pub(crate) like: Option<&'a Inventory>,
 }
@@ -43,7 +45,8 @@ pub(crate) async fn read_without(
     let names = names.ok_or_else(|| api.fault("GET /subjects is unknown; check the URL"))?;
     let subjects: BTreeSet<_> = names.iter().map(|name| Subject::parse(name)).collect();
     let mut inventory = Inventory::default();
-    let catalog = read_catalog(api, reading.with_history, &mut inventory).await?;
+    let catalog =
+        if reading.skips_catalog { None } else { read_catalog(api, reading.with_history, &mut inventory).await? };
     let (mut listed, aliases) = listed_schemas(api, catalog.is_none(), reading.like).await?;
     inventory.highest_ids.clone_from(&listed.highest_ids);
     inventory.notes.append(&mut listed.notes);
