@@ -64,6 +64,16 @@ def test_a_change(registrar, tmp_path, before, after, status, text):
     assert text in said(registrar("check", "s", "--git", "main"), status)
 
 
+def test_every_file_is_new_before_the_first_commit(registrar, tmp_path):
+    git(tmp_path, "init")
+    write(tmp_path, {"s/a.avsc": OLD})
+    for level in ("BACKWARD", "FULL_TRANSITIVE"):
+        assert "s/a.avsc: new" in said(registrar("check", "s", "--git", "HEAD", "--level", level))
+    assert registrar("check", "s", "--git", "no-such-branch").returncode != 0
+    write(tmp_path, {"s/b.avsc": "{"})
+    assert "s/b.avsc" in said(registrar("check", "s", "--git", "HEAD"), 3)
+
+
 def test_one_version_is_linked_and_compared_within_its_folder(registrar, tmp_path):
     commit(tmp_path, {**EXPORT, "s/o/v1.avsc": OLD})
     write(tmp_path, {"s/o/v2.avsc": NEW})

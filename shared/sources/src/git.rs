@@ -36,8 +36,18 @@ impl Repository {
         Ok(base.trim().to_owned())
     }
 
-    /// Returns each file by its absolute path.
+    /// Returns whether `revision` is `HEAD` on a branch that has no commit yet.
+    fn is_unborn(&self, revision: &str) -> bool {
+        revision == "HEAD"
+            && git(&self.top, &["rev-parse", "--quiet", "--verify", "HEAD"]).is_err()
+            && git(&self.top, &["symbolic-ref", "--quiet", "HEAD"]).is_ok()
+    }
+
+    /// Returns each file by its absolute path. Before the first commit, `HEAD` has none.
     pub(crate) fn files(&self, revision: &str) -> Result<BTreeMap<PathBuf, Blob>, Failure> {
+        if self.is_unborn(revision) {
+            return Ok(BTreeMap::new());
+        }
         let listing = git(&self.top, &["ls-tree", "-r", "-l", "-z", "--end-of-options", &self.resolve(revision)?])?;
         let file = |line: &str| {
             let (head, path) = line.split_once('\t')?;
@@ -58,6 +68,9 @@ impl Repository {
 
     /// Returns the commits up to `revision` that change one of `paths` or a schema that it may use, the newest first.
     pub(crate) fn history(&self, revision: &str, paths: &[PathBuf]) -> Result<Vec<String>, Failure> {
+        if self.is_unborn(revision) {
+            return Ok(Vec::new());
+        }
         if git(&self.top, &["rev-parse", "--is-shallow-repository"])?.trim() == "true" {
             return Err(Exit::Usage.because("a shallow clone lacks the earlier versions; run `git fetch --unshallow`"));
         }
