@@ -78,6 +78,8 @@ def test_a_dump_needs_the_name_of_the_table(registrar):
     f"+---+\n| Table | Create Table |\n+---+\n| t | {MYSQL} |\n+---+\n",
     "-- Orders\ncreate table if not exists s.t (id bigint, /* a, b */ total numeric (10, 2), constraint k primary key (ID));",
     "create or replace transient table T cluster by (id) (id bigint not null, total NUMBER(10,2) comment 'x');",
+    "create external table t (id bigint not null) comment 'x'\npartitioned by (`total` decimal(10,2) comment 'y') stored as orc;",
+    "create table t (id bigint not null, total decimal(10,2)) using iceberg partitioned by (total, bucket(16, id))",
     '[{"name": "id", "type": "INTEGER", "mode": "REQUIRED"}, {"name": "total", "type": "NUMERIC", "precision": "10", "scale": "2"}]',
 ])
 def test_tables_are_read_as_tools_print_them(text, registrar):
@@ -127,6 +129,10 @@ def test_another_type_is_mapped_by_a_flag(registrar):
     (["--columns", "-"], "a,timestamp,no", "--dialect decides"),
     (["--columns", "-"], "a,timestamp_ntz(9),no", "keeps only microseconds"),
     (["--columns", "-"], "create table t (a int not null);\nalter table t add b int;", "line 2: ALTER TABLE is not applied"),
+    (["--columns", "-"], "create table t (a int) as select a, b from u", "takes from its SELECT are left out"),
+    (["--columns", "-"], "create table t (a int) engine=InnoDB select b from u", "takes from its SELECT are left out"),
+    (["--columns", "-"], "create or replace table t (a int)", "a: int keeps its usual size, but has 38 digits in Snowflake"),
+    (["--columns", "-"], "a,bigint,no\nb,variant,no", "a: bigint keeps its usual size, but has 38 digits in Snowflake"),
     (["--columns", "-"], "create table t (like u, a int)", "takes from another table are left out"),
     (["--columns", "-"], "create table t (a int);\nalter table t add column b int unique;", "line 2: ALTER TABLE is not applied"),
     (["--columns", "-"], "create table t (a int);\ncreate table t (b int);", "line 2: t is defined again"),

@@ -86,6 +86,11 @@ impl Scalar<'_> {
         Some((primitive.into(), None))
     }
 
+    /// Returns whether this is an integer type whose size Snowflake ignores.
+    pub(super) fn is_integer(&self) -> bool {
+        INTEGERS.split(' ').any(|name| name == self.name)
+    }
+
     fn has(&self, word: &str) -> bool {
         self.words.split(' ').any(|written| written == word)
     }

@@ -8,6 +8,8 @@ pub(super) struct Description {
     pub(super) columns: Vec<Column>,
     /// The database, if the form of the description tells it.
     pub(super) dialect: Option<Dialect>,
+    /// Whether a statement has words that are usual in Snowflake.
+    pub(super) may_be_snowflake: bool,
     /// The names that `CREATE TYPE` gives to enums.
     pub(super) enums: Vec<String>,
     pub(super) notes: Vec<String>,

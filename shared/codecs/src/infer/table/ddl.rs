@@ -34,6 +34,8 @@ pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
                     rest.iter().take_while(|token| BEFORE_TABLE.split(' ').any(|word| token.is(word))).count();
                 if matches!(&rest[modifiers..], [table, name, ..] if table.is("table") && name.name().is_some()) {
                     statements += 1;
+                    description.may_be_snowflake |=
+                        rest[..modifiers].iter().any(|word| word.is("replace") || word.is("transient"));
                     let start = at + modifiers + 2;
                     problem = problem.or(table(&tokens[start..], &lines[start..], &mut names, &mut description).err());
                 }
@@ -92,7 +94,9 @@ fn table(
         return Err(format!("line {line}: {table} is defined again, and only its first definition is read"));
     }
     let (mut columns, mut keys) = (Vec::new(), Vec::new());
-    let mut borrows = tokens.get(open + body.len() + 2).is_some_and(|next| next.is("inherits"));
+    let end = open + body.len() + 2;
+    let clauses = rest_of_statement(&tokens[end..]);
+    let mut borrows = clauses.first().is_some_and(|next| next.is("inherits"));
     for (at, item) in items(body) {
         let place = format!("line {}", lines[open + 1 + at]);
         description.notes.extend(missing_comma(item, &lines[open + 1 + at..]));
@@ -105,6 +109,12 @@ fn table(
             [] => {}
         }
     }
+    columns.extend(partition_columns(clauses, &lines[end..]));
+    if clauses.iter().any(|token| token.is("select")) {
+        description
+            .notes
+            .push(format!("line {line}: any further columns that {table} takes from its SELECT are left out"));
+    }
     if borrows {
         description.notes.push(format!("line {line}: the columns that {table} takes from another table are left out"));
     }
@@ -116,6 +126,24 @@ fn table(
         description.columns.push(Column { table: table.clone(), ..column });
     }
     Ok(())
+}
+
+/// Returns the tokens before the next statement, which may follow without a semicolon.
+fn rest_of_statement(tokens: &[Token]) -> &[Token] {
+    let ends =
+        |token: &Token| *token == Token::Mark(';') || ["create", "alter", "insert"].iter().any(|word| token.is(word));
+    &tokens[..tokens.iter().position(ends).unwrap_or(tokens.len())]
+}
+
+/// Returns the columns that Hive defines in `PARTITIONED BY`. An item without a type, such as `day` or `days(at)`, defines none.
+fn partition_columns(clauses: &[Token], lines: &[usize]) -> Vec<Column> {
+    let begins = |three: &[Token]| three[0].is("partitioned") && three[1].is("by") && three[2] == Token::Mark('(');
+    let Some(open) = clauses.windows(3).position(begins).map(|at| at + 2) else { return Vec::new() };
+    let column = |(at, item): (usize, &[Token])| {
+        let [_, Token::Word(_), ..] = item else { return None };
+        Some(Column::defined(format!("line {}", lines[open + 1 + at]), text(&item[..1]), &item[1..]))
+    };
+    items(enclosed(clauses, open).unwrap_or_default()).into_iter().filter_map(column).collect()
 }
 
 /// Finds a line within one definition that begins like another column: with a name and a built-in type.

@@ -10,8 +10,14 @@ use registrar_model::SchemaType;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+/// Words of types that suggest Snowflake. Other databases have some of them too, so they do not decide the dialect.
+const OF_SNOWFLAKE: [&str; 7] =
+    ["number", "variant", "byteint", "timestamp_ntz", "timestamp_ltz", "timestamp_tz", "16777216"];
+
 pub(super) struct Translator {
     dialect: Option<Dialect>,
+    /// Whether the dialect is unknown and the description looks like Snowflake's.
+    may_be_snowflake: bool,
     /// By the SQL type in lower case.
     mapped: HashMap<String, Value>,
     records: HashSet<String>,
@@ -32,8 +38,11 @@ impl Translator {
         let words = || description.columns.iter().flat_map(|column| &column.sql_type);
         let is_big_query = words().any(|word| ["int64", "float64", "bignumeric"].iter().any(|name| word.is(name)));
         let dialect = options.dialect.or(description.dialect).or(is_big_query.then_some(Dialect::BigQuery));
+        let may_be_snowflake = dialect.is_none()
+            && (description.may_be_snowflake || words().any(|word| OF_SNOWFLAKE.iter().any(|name| word.is(name))));
         let mapped = description.enums.iter().map(|name| (name.clone(), "string".into())).collect();
-        let mut translator = Self { dialect, mapped, records: HashSet::new(), doubts: BTreeMap::new() };
+        let mut translator =
+            Self { dialect, may_be_snowflake, mapped, records: HashSet::new(), doubts: BTreeMap::new() };
         for (sql, wanted) in &options.types {
             let of = translator.wanted(wanted).map_err(|problem| format!("the type for {sql}: {problem}"))?;
             translator.mapped.insert(text(&tokens(sql)).to_lowercase(), of);
@@ -116,7 +125,10 @@ impl Translator {
         let arguments = arguments.map(text);
         let scalar = Scalar { name: &name, arguments: arguments.as_deref(), words: &words.join(" ") };
         let (of, doubt) = scalar.in_avro(self.dialect).ok_or_else(unknown)?;
-        if let Some(doubt) = doubt {
+        let is_narrow = self.may_be_snowflake && scalar.is_integer();
+        if let Some(doubt) =
+            doubt.or(is_narrow.then_some("keeps its usual size, but has 38 digits in Snowflake; --dialect decides"))
+        {
             self.doubts.entry(format!("{written} {doubt}")).or_default().push(within.column.name.clone());
         }
         Ok(of)
