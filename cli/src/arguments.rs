@@ -72,7 +72,8 @@ fn checked(arguments: impl IntoIterator<Item = OsString>, environment: &Environm
         }
         Command::Tool(command) => Ok(Arguments::Tool(command)),
     };
-    arguments.map_err(|message| Cli::command().error(ErrorKind::InvalidValue, message))
+    // A raw error has no usage text, which would not help with a setting.
+    arguments.map_err(|message| clap::Error::raw(ErrorKind::InvalidValue, format!("{}\n", message.trim_end())))
 }
 
 #[cfg(test)]

@@ -79,7 +79,7 @@ fn bad_settings_are_bad_arguments() {
     let line = ["registrar", "serve"].map(OsString::from);
     let error = checked(line, &Environment::from([("REGISTRAR_GZIP".into(), "maybe".into())])).unwrap_err();
     assert_eq!(error.exit_code(), 2);
-    assert!(error.to_string().contains("REGISTRAR_GZIP=\"maybe\" is not true or false"), "{error}");
+    assert_eq!(error.to_string(), "error: REGISTRAR_GZIP=\"maybe\" is not true or false\n");
 }
 
 #[test]
