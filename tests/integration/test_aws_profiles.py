@@ -60,7 +60,8 @@ def first_key(registrar, serve, dynamodb, tmp_path, request):
         (tmp_path / ".aws").mkdir(exist_ok=True)
         (tmp_path / ".aws/config").write_text("[profile work]\n" + profile)
         unset = dict.fromkeys(["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_REGION"])
-        done = registrar("keys", "create", "--table", table, "--principal", "admin", *flags, env=unset | {"AWS_PROFILE": "work"} | env)
+        chosen = {"AWS_PROFILE": "work", "AWS_CONFIG_FILE": str(tmp_path / ".aws/config")}
+        done = registrar("keys", "create", "--table", table, "--principal", "admin", *flags, env=unset | chosen | env)
         assert done.returncode == 0 and done.stdout.startswith("rk_"), done
         return done
 

@@ -103,7 +103,7 @@ def test_every_page_and_form_answers_when_all_work_counts_as_long(serve, tmp_pat
     _, action, fields = next(form for form in browser.send("GET", "/ui/sign-in").forms if form[0] == "POST")
     browser.send("POST", action, fields | {"secret": json.loads((stored / "folder.json").read_text())["key"]})
 
-    todo, seen, kinds, forms = ["/ui/subjects", "/ui/sign-in", "/ui/authorize", "/ui/callback"], set(), Counter(), {}
+    todo, seen, kinds, forms = ["/ui/subjects", "/ui/sign-in", "/ui/authorize", "/ui/callback", "/ui/exporters"], set(), Counter(), {}
     while todo:
         target = todo.pop(0)
         if target.startswith("/ui/") and target not in seen and kinds[kind_of(target)] < 25:
