@@ -49,10 +49,11 @@ def filled(node, values):
 def check_tables(checks, local, defaults):
     stack = Stack("default", ExistingTable="schemas", SecretArns=SECRET, Grants="{}", Issuers="[]", IdRange="5-9", BasePath="/r", **KEYS,
                   KekKmsKeyArns=",".join(KEK_KEYS), Ui="true", UiUrl="https://a/ui", UiDashboardUrl="https://b",
-                  Changes="true", StreamArn=STREAM)
+                  Changes="true", StreamArn=STREAM, ExporterDestinations="https://c")
     values = {"${var.%s}" % name: stack.values[parameter_name(name)] for name in defaults} | {
         "${var.secret_arns}": [SECRET], "${var.allowed_cidrs}": defaults["allowed_cidrs"], "${local.table_name}": "schemas",
         "${var.kek_kms_key_arns}": KEK_KEYS, '${join(",", var.kek_kms_key_arns)}': ",".join(KEK_KEYS),
+        '${join(",", var.exporter_destinations)}': "https://c",
         "${local.ui_key_arn}": "<UiKey>", "${local.table_arn}": "arn:aws:dynamodb:us-east-1:111122223333:table/schemas"}
     local = filled(local, values)
     routes = {(path, *method) for group in local["routes"] + local["page_routes"]

@@ -1,6 +1,6 @@
 """Installs what is needed, and runs the stages. docs/internals/testing.md says what each one shows.
 
-Needs Rust, a C compiler, make, Python 3.11 or later, Node 20 or later with npm, Go and micromamba; of the network only their
+Needs Rust, a C compiler, make, Python 3.11 or later, Node 20 or later with npm, Go, Java with Maven and micromamba; of the network only their
 package registries. A stage that lacks a tool is left out. With CI=true the tool is installed, or the stage fails.
 
   REGISTRAR_SHARED         a folder with more test data (../shared); a note says what is left out without it

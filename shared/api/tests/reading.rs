@@ -26,7 +26,8 @@ fn no_number_or_verdict_is_made_up() {
     let error = read::<Schema<'_>>(r#"{"subject":"s","version":2,"schema":"x"}"#).unwrap_err();
     assert!(error.to_string().contains("missing field `id`"), "{error}");
     assert!(read::<CompatibilityCheckResponse<'_>>("{}").is_err());
-    assert!(read::<SchemaReference<'_>>(r#"{"name":"n","subject":"s"}"#).is_err());
+    // A reference without a version means the latest one, for which -1 stands.
+    assert_eq!(read::<SchemaReference<'_>>(r#"{"name":"n","subject":"s"}"#).unwrap().version, -1);
     let registered: RegisterSchemaResponse<'_> = read(r#"{"id":7}"#).unwrap();
     assert_eq!((registered.id, registered.version, registered.guid), (7, None, None));
 }

@@ -149,7 +149,8 @@ fn usual_rules_have_steps_enough_for_a_wide_schema() {
     rules.push(cel("schema.fields.filter(f, f.name.matches('^f')).map(f, f.name).size() == 3000"));
     let found = found_within(registrar_formats::DEFAULT_STEPS, &rules, SchemaType::Avro, &wide(3000));
     let broken: Vec<_> = found.iter().filter_map(|one| one.split(':').next()).collect();
-    assert_eq!(broken, ["documented", "documented-fields", "owned"], "{found:?}");
+    assert_eq!(broken, ["documented", "documented-fields", "owned", "production"], "{found:?}");
+    assert!(found.iter().all(|one| !one.contains("steps")), "{found:?}");
 }
 
 #[test]
