@@ -57,7 +57,6 @@ const filled = ({ guid, message }) => [
   ['decode?message=!', 'The bytes cannot be read', { status: 400 }],
   ['statistics', 'Most active principals', { picture: 'statistics' }],
   ['audit?subject=orders-value', 'key:pipeline', { picture: 'audit' }],
-  ['exporters', 'There is no exporter.'],
   ['audit?principal=nobody', 'There are no such events.'],
   ['webhooks', 'There are no webhooks.'],
   ['api', '/subjects/{subject}/versions', { picture: 'api', height: 860 }],
@@ -69,6 +68,7 @@ const filled = ({ guid, message }) => [
   ['nowhere', 'There is no page at this address.', { status: 404 }],
 ]
 const EMPTY = [
+  ['exporters', 'There is no exporter.'],
   ['subjects', 'There are no subjects here yet.'],
   ['versions', 'There is no such version.'],
   ['contexts', 'There is no context besides the default one.'],

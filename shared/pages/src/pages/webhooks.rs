@@ -6,7 +6,7 @@ use crate::api::{Listed, route};
 use crate::html::controls::{cursor_pager, hidden, long_table, post};
 use crate::html::notice::{Done, badge};
 use crate::html::time::instant;
-use crate::html::{cut, links};
+use crate::html::{command, cut, links};
 use crate::page::{Answer, Page};
 use http::Method;
 use maud::{Markup, html};
@@ -24,12 +24,12 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let webhooks: Vec<Webhook> = page.api.get(Address::new(ROUTE)).await?;
     let headings = ["Webhook", "State", "Lag", "Last success", "Last failure", "Dead letters"];
     let rows = (webhooks.len(), webhooks.iter().map(|webhook| row(page, webhook)));
+    let next = html! {
+        "The operator names their receivers in REGISTRAR_WEBHOOKS, or on AWS in the parameter WebhooksSecret. This lists them:"
+    };
     let content = html! {
         @if webhooks.is_empty() {
-            div.empty {
-                p.lead { "There are no webhooks." }
-                p { "The operator names their receivers in REGISTRAR_WEBHOOKS, or on AWS in the parameter WebhooksSecret." }
-            }
+            (command::empty("There are no webhooks.", &next, &command::curl(page, "GET", &Address::new(ROUTE), None)))
         } @else {
             (long_table(page, "Webhooks", headings, rows, "The API has all."))
         }
