@@ -54,7 +54,8 @@ for calling in ("", "-dynamodb", "-http", "-identity", "-lambda"):
     MAY_USE["registrar" + calling].add("registrar-net")
 MAY_USE["registrar-client"] = {"registrar-api", "registrar-formats", "registrar-model", "registrar-net"}
 MAY_USE["registrar-transfer"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-http", "registrar-model"}
-MAY_USE["registrar-sources"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-model", "registrar-text"}
+MAY_USE["registrar-sources"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-model", "registrar-settings",
+                                "registrar-text"}
 MAY_USE["registrar"].add("registrar-sources")
 MAY_USE["registrar-pages"] |= {"registrar-api", "registrar-client"}
 MAY_USE["registrar"] |= {"registrar-api", "registrar-client", "registrar-transfer"}

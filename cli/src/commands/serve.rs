@@ -32,7 +32,7 @@ impl Serve {
 
 fn after_help() -> String {
     let examples =
-        ["registrar serve --data registrar-data --listen 127.0.0.1:8081", "registrar serve --config registrar.toml"];
+        ["registrar serve --data registrar-data --listen 127.0.0.1:8081", "registrar serve --config server.toml"];
     format!("{}\n\n{}", crate::help::offline(&examples), setting_flags::variables_help())
 }
 

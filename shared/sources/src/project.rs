@@ -4,6 +4,7 @@ use crate::tree::{real_path, unreadable, with_slashes, without_dots};
 use glob::{MatchOptions, Pattern};
 use registrar_client::{Exit, Failure};
 use registrar_model::{ContextName, Level, Subject};
+use registrar_settings::declared;
 use registrar_text::Comments;
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -222,6 +223,15 @@ fn merged(base: Option<Map<String, Value>>, over: Option<Map<String, Value>>) ->
     Some(base)
 }
 
+/// Whether a file has only settings of `serve --config`, for which people choose the same name. One that cannot be read counts as
+/// that of a project, so that its error is reported.
+fn is_of_server(file: &Path) -> bool {
+    let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
+    let is_setting = |key: &String| declared::all().any(|one| one.about().is_for_serve() && one.about().key() == *key);
+    let table = text.ok().and_then(|text| text.parse::<toml::Table>().ok());
+    table.is_some_and(|table| !table.is_empty() && table.keys().all(is_setting))
+}
+
 impl Project {
     /// Reads `file`, or else the nearest `registrar.toml` at or above `near` within its repository, or in the working directory.
     pub fn find(file: Option<&Path>, near: &Path, environment: Option<&str>) -> Result<Self, Failure> {
@@ -229,8 +239,10 @@ impl Project {
         let mut is_inside = true;
         let folders =
             near.ancestors().take_while(|folder| std::mem::replace(&mut is_inside, !folder.join(".git").exists()));
-        let nearest =
-            folders.chain([Path::new("")]).map(|folder| folder.join(PROJECT_FILE)).find(|file| file.is_file());
+        let nearest = folders
+            .chain([Path::new("")])
+            .map(|folder| folder.join(PROJECT_FILE))
+            .find(|file| file.is_file() && !is_of_server(file));
         match (file.or(nearest.as_deref()), environment) {
             (Some(file), _) => Self::read(file, environment),
             (None, Some(name)) => {
