@@ -64,6 +64,17 @@ def test_a_change(registrar, tmp_path, before, after, status, text):
     assert text in said(registrar("check", "s", "--git", "main"), status)
 
 
+@pytest.mark.parametrize(("text", "status"), [
+    ('data = "schemas"\ncompatibility_level = "FULL"', 0),
+    ('roots = ["."]\ncompatibility_level = "FULL"', 2),
+    ('root = ["."]', 2),
+])
+def test_the_configuration_of_a_server_is_no_project_file(text, status, registrar, tmp_path):
+    (tmp_path / "registrar.toml").write_text(text)
+    (tmp_path / "count.avsc").write_text('"int"')
+    assert registrar("lint", "count.avsc").returncode == status
+
+
 def test_every_file_is_new_before_the_first_commit(registrar, tmp_path):
     git(tmp_path, "init")
     write(tmp_path, {"s/a.avsc": OLD})
