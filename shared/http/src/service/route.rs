@@ -184,6 +184,12 @@ impl Route {
         self
     }
 
+    /// As [`Route::body`], with a shape that is no named type.
+    pub(crate) const fn plain_body(mut self, shape: Shape, example: &'static str) -> Self {
+        self.body = Some(RequestBody { shape, required: true, example });
+        self
+    }
+
     /// With a body that may be missing.
     pub(crate) const fn optional_body(mut self, shape: Shape, example: &'static str) -> Self {
         self.body = Some(RequestBody { shape, required: false, example });

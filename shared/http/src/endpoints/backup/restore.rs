@@ -28,6 +28,8 @@ use serde::de::IgnoredAny;
 const MAX_TIME: u64 = 253_402_300_799_999;
 /// An author is stored in the row of each version.
 const MAX_AUTHOR_BYTES: usize = 1_024;
+/// Later drafts and policies count on from a restored number, and must stay within 31 bits.
+const MAX_COUNTER: i32 = 1 << 30;
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -167,6 +169,11 @@ async fn restore(call: Call) -> Answer {
     let value = call.read("restore.request", |body| {
         Ok::<_, Failure>(body.get("value").map(|value| value.to_text(KeyOrder::Kept)).unwrap_or_default())
     })?;
+    if matches!(part, Part::Draft | Part::Policy) && number.is_some_and(|number| number > MAX_COUNTER) {
+        return Err(Failure::BadRequest(format!(
+            "Invalid number: that of a draft or a policy is at most {MAX_COUNTER}"
+        )));
+    }
     let history = history.map(SentHistory::checked).transpose()?;
     let original = Original { history, number: number.and_then(|number| number.try_into().ok()) };
     let params = vec![("subject", subject), ("name", kek), ("version", number.unwrap_or(0).to_string())];

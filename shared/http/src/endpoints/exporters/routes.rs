@@ -139,7 +139,7 @@ pub(crate) static PUT_CONFIG: Route = Route::put(
     about("updateExporterConfig", "Change settings of an exporter", "changing an exporter", CHANGED),
 )
 .details("It must be paused. Settings that the body lacks stay, and `null` removes one.")
-.optional_body(Map(&Text), r#"{"basic.auth.user.info":"id:secret"}"#)
+.plain_body(Map(&Text), r#"{"basic.auth.user.info":"id:secret"}"#)
 .errors(&[ExporterNotFound, InvalidExporterConfig, ExporterNotPaused]);
 
 async fn put_config(call: Call) -> Answer {
