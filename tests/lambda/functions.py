@@ -15,7 +15,7 @@ from server import CREDENTIALS, Engine
 
 READ, WRITE = (str(Path(binary()).with_name("registrar-" + name)) for name in ("read", "write"))
 REPLICA, SCHEMA = {"REGISTRAR_REPLICA": "true"}, {"schema": '"int"'}
-READS = {"GetItem", "BatchGetItem", "Query"}
+READS = {"GetItem", "BatchGetItem", "Query", "Scan"}
 checks = Checks()
 
 

@@ -84,8 +84,17 @@ impl TranscriptLine {
 pub(crate) fn without_times(text: &str) -> String {
     let times = ["ts", "asOf", "createTs", "updateTs", "time", "created", "expires", "since"];
     let timeless = times.into_iter().fold(without_key_uses(text), |text, name| masked_time(&text, name));
-    let timeless = without_background(&timeless);
-    let ids = ["\"id\":\"", "\"keyId\":\"", "\"eventId\":\"", "\"detail\":\"", "\"key\":\"rk_", "\"cursor\":\"0-"];
+    let timeless = masked(&without_background(&timeless), "\"time\":\"", |rest| {
+        (&rest[rest.find('"').unwrap_or(rest.len())..], "1970-01-01T00:00:00Z")
+    });
+    // The cursor of the feed is its position and a random mark.
+    let timeless = masked(&timeless, "\"cursor\":\"", |rest| match rest.split_once('-') {
+        Some((position, mark)) if position.parse::<u64>().is_ok() => {
+            (mark.trim_start_matches(|letter: char| letter.is_ascii_hexdigit()), "(cursor)")
+        }
+        _ => (rest, ""),
+    });
+    let ids = ["\"id\":\"", "\"keyId\":\"", "\"eventId\":\"", "\"detail\":\"", "\"key\":\"rk_"];
     let steady = ids.into_iter().fold(timeless, |text, start| masked_id(&text, start));
     masked(&masked_guids(&masked_deks(&steady)), "\"commitId\":\"", |rest| {
         (&rest[rest.find('"').unwrap_or(rest.len())..], "(commit)")
@@ -95,7 +104,9 @@ pub(crate) fn without_times(text: &str) -> String {
 /// Leaves out what only a process with background work knows: how far an exporter has come, and since when fetches are recorded.
 fn without_background(text: &str) -> String {
     let text = text.replace(",\"since\":0,\"versions\"", ",\"versions\"");
-    text.split_once("\"PAUSED\",\"offset\"").map_or_else(|| text.clone(), |(state, _)| format!("{state}\"PAUSED\"}}"))
+    let Some((state, rest)) = text.split_once("\"PAUSED\",\"offset\"") else { return text };
+    let end = rest.find(",\"warning\":").map_or("}", |at| &rest[at..]);
+    format!("{state}\"PAUSED\",\"offset\":0,\"ts\":0{end}")
 }
 
 /// Replaces the day of each key's last use with 0.

@@ -68,6 +68,11 @@ impl Hit {
         }
     }
 
+    /// Whether it only cuts a page short.
+    pub const fn cuts_a_page(self) -> bool {
+        matches!(self, Self::Once(Fault::ShortPage | Fault::EmptyPage) | Self::Outage(Fault::EmptyPage))
+    }
+
     /// Whether no later call succeeds. Concurrent calls that succeed may be enough for the answer.
     pub(crate) const fn is_of_all_calls(self) -> bool {
         matches!(self, Self::Outage(fault) if !fault.is_partial())

@@ -10,7 +10,8 @@ use registrar_store::{SETTLING, Store};
 use serde_json::Value;
 
 use crate::events::Events;
-use crate::{Caller, Row, with_local_keys};
+use crate::served_table::with_destination;
+use crate::{Caller, Row};
 
 const SCHEMA_BYTES: usize = 1_000;
 /// A request reads random copies of key and epoch. After this many the cache of the embedded table has them all.
@@ -60,7 +61,7 @@ impl Row {
             ),
         };
         // One caller sends all requests.
-        let settings = Settings { self_approval: true, ..with_local_keys() };
+        let settings = Settings { self_approval: true, ..with_destination() };
         let (service, mut last) = (service(Registry::new(store, settings), options), Value::Null);
         Caller::Known.create_keys(&at).await;
         service.prepare().await;

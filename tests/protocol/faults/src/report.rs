@@ -41,7 +41,8 @@ pub fn run(rows: &[Row], kind: TestTable, one_in: usize) -> Matrix {
     for (row, (of, normal)) in rows.iter().zip(&normal).enumerate() {
         let Ok(normal) = normal else { continue };
         for (call, name) in normal.calls.iter().enumerate() {
-            let striking = hits.iter().filter(|hit| hit.can_strike(*name)).skip((row + call) % one_in).step_by(one_in);
+            let possible = hits.iter().filter(|hit| hit.can_strike(*name) && !(of.scans && hit.cuts_a_page()));
+            let striking = possible.skip((row + call) % one_in).step_by(one_in);
             jobs.extend(striking.map(|&hit| Job { row, of, normal, hit, call }));
         }
     }

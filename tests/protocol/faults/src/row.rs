@@ -46,6 +46,9 @@ pub struct Row {
     /// Whether its failure is a bare 503, which the process remembers. Then another process gets the repetition.
     #[serde(default)]
     pub probes: bool,
+    /// Whether its response is one page of a scan, with a cursor. A shorter page is then another response, and no fault.
+    #[serde(default)]
+    pub scans: bool,
     /// The context of the ids in the answer.
     #[serde(default = "default_context")]
     pub context: String,

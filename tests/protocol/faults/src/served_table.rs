@@ -124,8 +124,13 @@ impl ServedTable {
 
 /// Three references are more than one transaction gives back.
 fn settings() -> Settings {
+    Settings { pins_per_commit: 2, ..with_destination() }
+}
+
+/// With local keys, and the destination that the rows of exporters name.
+pub(crate) fn with_destination() -> Settings {
     let exporter_destinations = registrar_registry::Destinations::parse("http://127.0.0.1:0").unwrap_or_default();
-    Settings { pins_per_commit: 2, exporter_destinations, ..with_local_keys() }
+    Settings { exporter_destinations, ..with_local_keys() }
 }
 
 /// The default settings with the local key provider, which the rows of shared KEKs need.
