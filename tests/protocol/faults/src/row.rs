@@ -13,6 +13,7 @@ use crate::caller::{ADMINISTRATOR, Caller};
 /// One operation: requests before it, its request, and the answers that it may get.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an independent member of a row in matrix.json")]
 pub struct Row {
     /// What the operation does.
     pub name: String,
