@@ -45,7 +45,9 @@ async fn additions(row: &Row) -> [(&'static str, Cost, Cost); 4] {
     let audited = row.measure(DynamoDb, open.clone()).await;
     let events = (0, 0.0, EVENT_UNITS * f64::from(u32::try_from(audited.events).unwrap()));
     let is_public = PUBLIC.contains(&row.ask.request().uri().path());
-    let access = if is_public { Cost::default() } else { (usize::from(!audited.reads_first), ACCESS_UNITS, 0.0) };
+    // The key is read before a write or a scan, and beside any other read.
+    let rounds = usize::from(!audited.reads_first || row.scans);
+    let access = if is_public { Cost::default() } else { (rounds, ACCESS_UNITS, 0.0) };
     let cost = |usage: &Usage| plus(usage, Cost::default());
     [
         ("audit", cost(&audited.usage), plus(&of(DynamoDb, bare).await, events)),
