@@ -247,6 +247,17 @@ Resources:
         - { Field: http-request-method, HttpRequestMethodConfig: { Values: [POST] } }
         - { Field: path-pattern, PathPatternConfig: { Values: ["*/x/keys/*", "*/dek-registry/*"] } }
 
+  # So may a webhook. The previous rule has no room for more wildcards.
+  WebhooksRule:
+    Type: AWS::ElasticLoadBalancingV2::ListenerRule
+    Properties:
+      ListenerArn: !Ref Listener
+      Priority: 14
+      Actions: [{ Type: forward, TargetGroupArn: !Ref WriteTargets }]
+      Conditions:
+        - { Field: http-request-method, HttpRequestMethodConfig: { Values: [POST] } }
+        - { Field: path-pattern, PathPatternConfig: { Values: ["*/x/webhooks/*"] } }
+
   CheckRule:
     Type: AWS::ElasticLoadBalancingV2::ListenerRule
     Properties:
