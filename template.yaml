@@ -16,13 +16,13 @@ Parameters:
   UserPoolArn: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:cognito-idp:[a-z0-9-]+:[0-9]{12}:userpool/[\w-]+)?',
     Description: "With Access=authorizer, the Cognito user pool whose tokens the gateway accepts." }
   UserPoolScopes: { Type: String, Default: "", AllowedPattern: "([^, ]+(,[^, ]+)*)?",
-    Description: "Scopes of which an access token needs one, with commas between. If empty, the gateway takes id tokens." }
+    Description: "Comma-separated scopes; an access token needs one of them. If empty, the gateway accepts ID tokens." }
   AuthorizerArn: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:lambda:[a-z0-9-]+:[0-9]{12}:function:[\w:-]+)?',
     Description: "With Access=authorizer, your own function for an authorizer of the type REQUEST." }
   CertificateRules: { Type: String, Default: "",
-    Description: "Rules from a client certificate of infra/custom-domain.yaml to a principal. If empty, certificates name nobody." }
+    Description: "Rules that map a client certificate (see infra/custom-domain.yaml) to a principal. If empty, certificates authenticate nobody." }
   DefaultEndpoint: { Type: String, Default: "true", AllowedValues: ["true", "false"],
-    Description: "Whether the output Url answers. If false, no caller can avoid the mutual TLS of a custom domain." }
+    Description: "Whether the default endpoint (the output Url) is enabled. If false, no caller can bypass the mutual TLS of a custom domain." }
   AnonymousRead: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether a request without credentials may read every subject." }
   Grants: { Type: String, Default: "", AllowedPattern: '(\{.*\})?',
@@ -30,7 +30,7 @@ Parameters:
   Issuers: { Type: String, Default: "", AllowedPattern: '(\[.*\])?',
     Description: "Issuers of JWTs, as one line of JSON: docs/security/authentication.md. It names secrets by their ARNs." }
   SecretArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\w/+=.@-]+(,(?!$)|$))*',
-    Description: "Each secretArn and clientSecretArn of Issuers, with commas between. The functions may read these secrets." }
+    Description: "Each secretArn and clientSecretArn of Issuers, separated by commas. The functions may read these secrets." }
   RequireApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether a new version needs a caller who may approve drafts: docs/guides/drafts.md." }
   SelfApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"],
@@ -38,9 +38,9 @@ Parameters:
   StrictSubjectNames: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether new versions need a subject of 1 to 249 letters, digits, dots, underscores and hyphens." }
   IdsBy: { Type: String, Default: context, AllowedValues: [context, subject],
-    Description: "Whether a read by id needs a right on the context, or on a subject that uses the id." }
+    Description: "Whether a read by id needs a permission on the context, or on a subject that uses the id." }
   AccessCacheSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 3600,
-    Description: "Seconds by which a revocation may count late. More than 0 saves reads of the table." }
+    Description: "Seconds for which keys and policies are cached. This saves table reads, but delays a revocation by as much." }
   MaxStalenessSeconds: { Type: Number, Default: "0", MinValue: 0, MaxValue: 300,
     Description: "Seconds for which a cached response to a read is sent without checking the table. Changes and revocations may take effect that late." }
   AuditDays: { Type: Number, Default: "400", MinValue: 0, MaxValue: 36500,
@@ -50,14 +50,14 @@ Parameters:
   AllowedCidrs:
     # Not CommaDelimitedList: the resource policy below needs a value that SAM itself can read and split.
     Type: String
-    # A second fence beside `Access`, and closed by default, too.
+    # A second restriction beside `Access`. The default lets no client in.
     Default: 127.0.0.1/32
     AllowedPattern: " *[0-9A-Fa-f.:]+(/[0-9]{1,3})? *(, *[0-9A-Fa-f.:]+(/[0-9]{1,3})? *)*"
-    ConstraintDescription: addresses or ranges such as 203.0.113.0/24, with commas between
+    ConstraintDescription: addresses or ranges such as 203.0.113.0/24, separated by commas
     Description: >-
-      Address ranges that may call the API, such as 203.0.113.0/24, with commas between. 0.0.0.0/0 is every address.
+      Address ranges that may call the API, such as 203.0.113.0/24, separated by commas. 0.0.0.0/0 is every address.
   VpcEndpointIds: { Type: String, Default: "", AllowedPattern: "(vpce-[0-9a-f]+(,vpce-[0-9a-f]+)*)?",
-    Description: "VPC endpoints of execute-api, with commas between. If set, the API is private, and only they may call it." }
+    Description: "VPC endpoints of execute-api, separated by commas. If set, the API is private, and only they may call it." }
   ThrottlingRate: { Type: Number, Default: 500, MinValue: 1,
     Description: "Requests per second that the API accepts." }
   ThrottlingBurst: { Type: Number, Default: 200, MinValue: 1,
@@ -73,7 +73,7 @@ Parameters:
   Usage: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether the last day on which each principal fetched each schema id is stored: docs/guides/usage.md." }
   Search: { Type: String, Default: "true", AllowedValues: ["true", "false"],
-    Description: "Whether new versions get search hints, and GET /search is answered." }
+    Description: "Whether new versions get search hints, and GET /search is available." }
   Codecs: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Adds a function for POST /x/encode, /x/decode and /x/infer: docs/guides/codecs.md." }
   Ui: { Type: String, Default: "false", AllowedValues: ["false", "true"],
@@ -89,11 +89,11 @@ Parameters:
   ChangesSource: { Type: String, Default: registrar, AllowedPattern: '\S+',
     Description: "The source that each change names, such as the public URL of the registry." }
   EventBus: { Type: String, Default: "", AllowedPattern: '[\w./-]{0,256}',
-    Description: "Name of a bus of EventBridge that gets each change, such as default. Empty for none." }
+    Description: "Name of an EventBridge bus that gets each change, such as default. Empty for none." }
   WebhooksSecret: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\w/+=.@-]+)?',
     Description: "ARN of a secret with the JSON list of webhooks. Empty for none." }
   ExporterDestinations: { Type: String, Default: "", AllowedPattern: '(https?://[^\s,@?#*]+(,https?://[^\s,@?#*]+)*)?',
-    Description: "URLs, with commas between, of the registries and OAuth token endpoints that exporters may call. It needs Changes=true." }
+    Description: "URLs, separated by commas, of the registries and OAuth token endpoints that exporters may call. It needs Changes=true." }
   StreamArn: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:dynamodb:[a-z0-9-]+:[0-9]{12}:table/[\w.-]+/stream/[\w.:-]+)?',
     Description: "With Changes=true, the stream of an ExistingTable. It may have any view type." }
   ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
@@ -105,7 +105,7 @@ Parameters:
   MaxWriteUnits: { Type: String, Default: "none", AllowedPattern: "none|[1-9][0-9]*",
     Description: "Write request units per second above which DynamoDB throttles the stack's own table. It caps the bill." }
   Replica: { Type: String, Default: "false", AllowedValues: ["false", "true"],
-    Description: "Whether another region writes the table. If true, the functions refuse every write and have no right to write." }
+    Description: "Whether another region writes the table. If true, the functions refuse every write and have no permission to write." }
   Architecture: { Type: String, Default: arm64, AllowedValues: [arm64, x86_64],
     Description: "Processor of the functions. The build compiles for the same one." }
   MemorySize: { Type: Number, Default: "512", MinValue: 128, MaxValue: 10240,
@@ -148,12 +148,12 @@ Parameters:
     Default: ""
     AllowedPattern: "([A-Za-z0-9._-]{1,64}:[A-Za-z0-9+/]+=*(,[A-Za-z0-9._-]{1,64}:[A-Za-z0-9+/]+=*)*)?"
     Description: >-
-      Keys that encrypt sensitive metadata, as NAME:CIPHERTEXT with commas between; the first encrypts. Empty for none:
-      then it is stored in clear. docs/security/metadata-encryption.md says how to make one.
+      Keys that encrypt sensitive metadata, as comma-separated NAME:CIPHERTEXT; the first encrypts. Empty for none:
+      then it is stored in plaintext. docs/security/metadata-encryption.md says how to make one.
   KmsKeyArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+)?",
     Description: "The KMS key with which KmsDataKeys were made." }
   KekKmsKeyArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+(,(?!$)|$))*',
-    Description: "KMS keys that the functions use for shared KEKs, with commas between; never KmsKeyArn: docs/guides/field-encryption.md." }
+    Description: "KMS keys that the functions use for shared KEKs, separated by commas; never KmsKeyArn: docs/guides/field-encryption.md." }
 
 Rules:
   OneAuthorizer:
@@ -515,7 +515,7 @@ Resources:
           INTEGRATION_FAILURE: *failed
           INTEGRATION_TIMEOUT:
             statusCode: "504"
-            responseTemplates: { application/json: '{"error_code":504,"message":"No answer in time; a write may have taken effect"}' }
+            responseTemplates: { application/json: '{"error_code":504,"message":"No response in time; a write may have taken effect"}' }
         # A route that only reads goes to the function that can only read, everything else to the other one:
         # tests/deploy/routes.py compares these paths with the route table.
         # Each path is listed with all its methods, since the gateway takes the longest path that matches and answers 403
@@ -531,7 +531,7 @@ Resources:
                   - ByUserPool
                   - [{ pool: !If [HasScopes, !Split [",", !Ref UserPoolScopes], []] }]
                   - !If [ByOwnAuthorizer, [{ own: [] }], []]
-              responses: &responses { "200": { description: The answer of the function with any status } }
+              responses: &responses { "200": { description: The response of the function with any status } }
               x-amazon-apigateway-integration: &reader
                 type: aws_proxy
                 httpMethod: POST
@@ -596,7 +596,7 @@ Resources:
             x-amazon-apigateway-any-method: *write
           "/x/decode": *codec
           "/x/infer": *codec
-          # A browser cannot sign or send a token, so the function of the pages checks its own sessions.
+          # A browser cannot sign or send a token, so the function of the web UI checks its own sessions.
           "/ui": !If
             - HasUi
             - get: &page
@@ -776,11 +776,11 @@ Resources:
       BuildProperties:
         Binary: registrar-ui
     Properties:
-      Description: The pages for people at /ui; serves no route of the API
+      Description: The web UI at /ui; serves no route of the API
       CodeUri: functions/ui
       AutoPublishAliasAllProperties: true
       DeploymentPreference: { PassthroughCondition: true }
-      # The pages write, so WriterConcurrency=0 must stop them, too.
+      # The web UI writes, so WriterConcurrency=0 must stop it, too.
       ReservedConcurrentExecutions: !If [LimitsWriters, !Ref WriterConcurrency, !Ref AWS::NoValue]
       # Two more parameters are part of a version of this function.
       Tracing: !Select [0, [*tracing, !Ref UiUrl, !Ref UiDashboardUrl]]
@@ -934,7 +934,7 @@ Resources:
     Type: AWS::SecretsManager::Secret
     Condition: HasUi
     Properties:
-      Description: Signs the sessions of the pages of registrar. A new value signs everybody out.
+      Description: Signs the sessions of registrar's web UI. A new value signs everybody out.
       GenerateSecretString: { PasswordLength: 64, ExcludePunctuation: true }
 
   UiLogs:
@@ -1047,7 +1047,7 @@ Resources:
         DatapointsToAlarm: 2
         TreatMissingData: notBreaching
         AlarmActions: [!Ref AlarmTopicArn]
-      AlarmDescription: At least 1 % of the answers are 5xx
+      AlarmDescription: At least 1 % of the responses are 5xx
       Threshold: 0.01
       Namespace: AWS/ApiGateway
       MetricName: 5XXError
@@ -1062,7 +1062,7 @@ Resources:
     Condition: HasAlarms
     Properties:
       <<: *alarm
-      AlarmDescription: At least 1 % of the answers take 3 seconds or more
+      AlarmDescription: At least 1 % of the responses take 3 seconds or more
       Threshold: 3000
       Namespace: AWS/ApiGateway
       MetricName: Latency
@@ -1161,5 +1161,5 @@ Outputs:
     Value: !If [HasUiUrl, !Ref UiUrl, !Join ["", [*url, /ui]]]
   UiKeyArn:
     Condition: HasUi
-    Description: The secret that signs the sessions of the pages
+    Description: The secret that signs the sessions of the web UI
     Value: !Ref UiKey

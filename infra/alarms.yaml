@@ -29,7 +29,7 @@ Resources:
   ServerErrors:
     Type: AWS::CloudWatch::Alarm
     Properties:
-      AlarmDescription: The API answered 5xx
+      AlarmDescription: The API returned 5xx
       Namespace: AWS/ApiGateway
       MetricName: 5XXError
       Dimensions:

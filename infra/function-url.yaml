@@ -12,7 +12,7 @@ Parameters:
   ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
     Description: "Name of the table, such as the output TableName of template.yaml. Required, unless TableName is set." }
   TableName: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
-    Description: "Another name of the parameter ExistingTable." }
+    Description: "An alias of the parameter ExistingTable." }
   # template.yaml describes the parameters from here on.
   AnonymousRead: { Type: String, Default: "false", AllowedValues: ["false", "true"] }
   Grants: { Type: String, Default: "", AllowedPattern: '(\{.*\})?' }
@@ -218,7 +218,7 @@ Resources:
     Type: AWS::Logs::LogGroup
     Properties: { RetentionInDays: !Ref LogRetentionDays }
 
-  # template.yaml gives the reasons for the settings and rights of this function.
+  # template.yaml gives the reasons for the settings and permissions of this function.
   UiFunction:
     # checkov:skip=CKV_AWS_116:Calls are synchronous, so a dead-letter queue would get nothing.
     # checkov:skip=CKV_AWS_117:The function calls nothing inside a VPC.
@@ -230,7 +230,7 @@ Resources:
       BuildProperties:
         Binary: registrar-ui
     Properties:
-      Description: The pages for people at /ui; serves no route of the API
+      Description: The web UI at /ui; serves no route of the API
       CodeUri: ../functions/ui
       AutoPublishAliasAllProperties: true
       DeploymentPreference: { PassthroughCondition: true }
@@ -265,7 +265,7 @@ Resources:
     Type: AWS::SecretsManager::Secret
     Condition: HasUi
     Properties:
-      Description: Signs the sessions of the pages of registrar. A new value signs everybody out.
+      Description: Signs the sessions of registrar's web UI. A new value signs everybody out.
       GenerateSecretString: { PasswordLength: 64, ExcludePunctuation: true }
 
   UiLogs:
@@ -284,7 +284,7 @@ Resources:
         DatapointsToAlarm: 2
         TreatMissingData: notBreaching
         AlarmActions: [!Ref AlarmTopicArn]
-      AlarmDescription: At least 1 % of the answers are 5xx
+      AlarmDescription: At least 1 % of the responses are 5xx
       Threshold: 0.01
       Metrics:
         - { Id: result, Expression: "FILL(errors, 0) / requests" }
@@ -298,7 +298,7 @@ Resources:
     Condition: HasAlarms
     Properties:
       <<: *alarm
-      AlarmDescription: At least 1 % of the answers take 3 seconds or more
+      AlarmDescription: At least 1 % of the responses take 3 seconds or more
       Threshold: 3000
       Namespace: AWS/Lambda
       MetricName: UrlRequestLatency
@@ -356,5 +356,5 @@ Outputs:
     Value: !If [HasUiUrl, !Ref UiUrl, !Sub "${UiFunctionUrl.FunctionUrl}ui"]
   UiKeyArn:
     Condition: HasUi
-    Description: The secret that signs the sessions of the pages
+    Description: The secret that signs the sessions of the web UI
     Value: !Ref UiKey

@@ -18,7 +18,7 @@ Parameters:
     Type: List<AWS::EC2::Subnet::Id>
     Description: Subnets of the VPC in at least two availability zones.
   AllowedCidr: { Type: String, Default: 127.0.0.1/32, AllowedPattern: "[0-9.]+/[0-9]{1,2}",
-    Description: "The IPv4 range that may call, such as 10.0.0.0/16. Closed by default." }
+    Description: "The IPv4 range that may call, such as 10.0.0.0/16. The default lets no client in." }
   CertificateArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:acm:.+)?",
     Description: "Certificate for HTTPS on port 443. Only with Access=anonymous it may be empty, for plain HTTP on port 80." }
   TrustStoreArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:elasticloadbalancing:.+:truststore/.+)?",
@@ -80,7 +80,7 @@ Rules:
     RuleCondition: !Equals [!Ref Ui, "true"]
     Assertions:
       - Assert: !Not [!Equals [!Ref CertificateArn, ""]]
-        AssertDescription: A browser keeps the cookies of the pages only over HTTPS. Set CertificateArn.
+        AssertDescription: A browser keeps the cookies of the web UI only over HTTPS. Set CertificateArn.
   CertificatesAreVerified:
     RuleCondition: !Not [!Equals [!Ref CertificateRules, ""]]
     Assertions:
@@ -442,7 +442,7 @@ Resources:
       # Otherwise only the last value of a repeated query parameter arrives.
       TargetGroupAttributes: [{ Key: lambda.multi_value_headers.enabled, Value: "true" }]
 
-  # template.yaml gives the reasons for the settings and rights of this function.
+  # template.yaml gives the reasons for the settings and permissions of this function.
   UiFunction:
     # checkov:skip=CKV_AWS_116:Calls are synchronous, so a dead-letter queue would get nothing.
     # checkov:skip=CKV_AWS_117:The function calls nothing inside a VPC.
@@ -454,7 +454,7 @@ Resources:
       BuildProperties:
         Binary: registrar-ui
     Properties:
-      Description: The pages for people at /ui; serves no route of the API
+      Description: The web UI at /ui; serves no route of the API
       CodeUri: ../functions/ui
       AutoPublishAliasAllProperties: true
       DeploymentPreference: { PassthroughCondition: true }
@@ -488,7 +488,7 @@ Resources:
     Type: AWS::SecretsManager::Secret
     Condition: HasUi
     Properties:
-      Description: Signs the sessions of the pages of registrar. A new value signs everybody out.
+      Description: Signs the sessions of registrar's web UI. A new value signs everybody out.
       GenerateSecretString: { PasswordLength: 64, ExcludePunctuation: true }
 
   UiLogs:
@@ -558,7 +558,7 @@ Resources:
         DatapointsToAlarm: 2
         TreatMissingData: notBreaching
         AlarmActions: [!Ref AlarmTopicArn]
-      AlarmDescription: At least 1 % of the answers are 5xx
+      AlarmDescription: At least 1 % of the responses are 5xx
       Threshold: 0.01
       Metrics:
         - { Id: result, Expression: "(FILL(balancer, 0) + FILL(targets, 0)) / requests" }
@@ -577,7 +577,7 @@ Resources:
     Condition: HasAlarms
     Properties:
       <<: *alarm
-      AlarmDescription: At least 1 % of the answers take 3 seconds or more
+      AlarmDescription: At least 1 % of the responses take 3 seconds or more
       Threshold: 3
       Namespace: AWS/ApplicationELB
       MetricName: TargetResponseTime
@@ -633,9 +633,9 @@ Outputs:
     Value: !Ref SecurityGroup
   PagesUrl:
     Condition: HasUi
-    Description: The address of the pages. Without UiUrl, put a name of the certificate in the place of the host.
+    Description: The address of the web UI. Without UiUrl, put a name of the certificate in the place of the host.
     Value: !If [HasUiUrl, !Ref UiUrl, !Sub "https://${LoadBalancer.DNSName}/ui"]
   UiKeyArn:
     Condition: HasUi
-    Description: The secret that signs the sessions of the pages
+    Description: The secret that signs the sessions of the web UI
     Value: !Ref UiKey

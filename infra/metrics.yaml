@@ -2,7 +2,7 @@ AWSTemplateFormatVersion: "2010-09-09"
 Description: A dashboard and alarms for a registrar whose parameter Metrics is basic or detailed. See docs/operate/monitoring.md.
 
 Parameters:
-  TableName: { Type: String, Description: "The output of the registry's stack." }
+  TableName: { Type: String, Description: "The output TableName of the registry's stack." }
   AlarmTopicArn: { Type: String, Default: "", Description: "SNS topic for the alarms. If empty, there are no alarms." }
 
 Conditions:
@@ -95,7 +95,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
     Properties:
-      AlarmDescription: Calls of the table are repeated 10 times a second
+      AlarmDescription: Table requests are retried 10 times a second
       Namespace: registrar
       MetricName: registrar_retries_total
       Dimensions: [{ Name: table, Value: !Ref TableName }]

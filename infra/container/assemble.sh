@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the root file system of the image around a static program. CA_FILE names the authorities that the image trusts.
+# Makes the root file system of the image around a static program. CA_FILE names the CA certificates that the image trusts.
 set -eu
 [ $# = 2 ] || { echo "usage: $0 PROGRAM NEW-FOLDER" >&2; exit 2; }
 umask 022

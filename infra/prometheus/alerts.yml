@@ -6,19 +6,19 @@ groups:
         expr: absent(up{job="registrar"} == 1)
         for: 2m
         labels: { service: registrar }
-        annotations: { summary: No server of the job registrar answers }
+        annotations: { summary: No server of the job registrar responds }
       - alert: ServerErrorAlarm
         expr: >-
           sum by (job) (rate(registrar_requests_total{status=~"5.."}[5m]))
           / sum by (job) (rate(registrar_requests_total[5m])) >= 0.01
         for: 2m
         labels: { service: registrar }
-        annotations: { summary: At least 1 % of the answers are 5xx }
+        annotations: { summary: At least 1 % of the responses are 5xx }
       - alert: LatencyAlarm
         expr: histogram_quantile(0.99, sum by (job, le) (rate(registrar_request_duration_seconds_bucket[5m]))) >= 3
         for: 2m
         labels: { service: registrar }
-        annotations: { summary: At least 1 % of the answers take 3 seconds or more }
+        annotations: { summary: At least 1 % of the responses take 3 seconds or more }
       - alert: DeadlineAlarm
         expr: sum by (job) (rate(registrar_deadlines_total[5m])) > 0
         for: 2m
@@ -33,4 +33,4 @@ groups:
         expr: sum by (job) (rate(registrar_retries_total[5m])) >= 10
         for: 2m
         labels: { service: registrar }
-        annotations: { summary: Calls of the table are repeated 10 times a second }
+        annotations: { summary: Table requests are retried 10 times a second }

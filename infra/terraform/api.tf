@@ -30,7 +30,7 @@ locals {
   methods_of = merge([for group in concat(local.routes, var.ui ? local.page_routes : []) : { for path in group.paths : path => group.methods }]...)
   operations = { for key in local.behind_api : key => {
     security                        = local.by_iam && key != "ui" ? [{ iam = [] }] : []
-    responses                       = { "200" = { description = "The answer of the function with any status" } }
+    responses                       = { "200" = { description = "The response of the function with any status" } }
     x-amazon-apigateway-integration = { type = "aws_proxy", httpMethod = "POST", uri = aws_lambda_function.this[key].invoke_arn }
   } }
   paths = { for path, methods in local.methods_of : path => merge(
@@ -56,7 +56,7 @@ locals {
     INTEGRATION_FAILURE          = 502
     INTEGRATION_TIMEOUT          = 504
   }
-  gateway_messages = { "502" = "The function failed or is throttled", "504" = "No answer in time; a write may have taken effect" }
+  gateway_messages = { "502" = "The function failed or is throttled", "504" = "No response in time; a write may have taken effect" }
   challenge        = local.by_iam ? "'AWS4-HMAC-SHA256'" : "'Bearer realm=\"registrar\"'"
   gateway_responses = { for kind, code in local.gateway_codes : kind => merge(
     { responseTemplates = { "application/json" = format(

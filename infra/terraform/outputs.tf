@@ -8,12 +8,12 @@ output "url" {
 }
 
 output "pages_url" {
-  description = "The address of the pages, if ui is true."
+  description = "The address of the web UI, if ui is true."
   value       = var.ui ? coalesce(var.ui_url, "${local.url}/ui") : null
 }
 
 output "ui_key_arn" {
-  description = "The secret that signs the sessions of the pages, if ui is true."
+  description = "The secret that signs the sessions of the web UI, if ui is true."
   value       = var.ui ? local.ui_key_arn : null
 }
 

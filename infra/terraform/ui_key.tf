@@ -1,4 +1,4 @@
-# The secret that signs the sessions of the pages: docs/operate/aws-web-ui.md. Its value is in no plan and no state.
+# The secret that signs the sessions of the web UI: docs/operate/aws-web-ui.md. Its value is in no plan and no state.
 
 locals {
   generates_ui_key = var.ui && var.ui_key_arn == ""
@@ -10,14 +10,14 @@ locals {
 resource "aws_secretsmanager_secret" "ui_key" {
   count       = local.generates_ui_key ? 1 : 0
   name_prefix = "${var.name}-ui-"
-  description = "Signs the sessions of the pages of registrar. A new value signs everybody out."
+  description = "Signs the sessions of registrar's web UI. A new value signs everybody out."
   # Only sessions depend on the value, so there is nothing to recover.
   recovery_window_in_days = 0
 
   lifecycle {
     postcondition {
       condition     = !contains(var.secret_arns, self.arn)
-      error_message = "Remove ${self.arn} from secret_arns, which every function may read: it signs the sessions of the pages."
+      error_message = "Remove ${self.arn} from secret_arns, which every function may read: it signs the sessions of the web UI."
     }
   }
 }

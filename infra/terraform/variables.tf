@@ -37,7 +37,7 @@ variable "memory_size" {
 }
 
 variable "concurrency" {
-  description = "Reserved concurrency, such as { write = 0 }, which stops that function. The pages and the function of changes each reserve the value of write once more."
+  description = "Reserved concurrency, such as { write = 0 }, which stops that function. The web UI function and the changes function each reserve the value of write once more."
   type        = map(number)
   default     = {}
   validation {
@@ -127,7 +127,7 @@ variable "strict_subject_names" {
 }
 
 variable "search" {
-  description = "Whether new versions get search hints, and GET /search is answered."
+  description = "Whether new versions get search hints, and GET /search is available."
   type        = bool
   default     = true
 }
@@ -149,7 +149,7 @@ variable "ui_key_arn" {
 }
 
 variable "ui_url" {
-  description = "Public address of the pages. Needed only for OIDC or behind a proxy."
+  description = "Public address of the web UI. Needed only for OIDC or behind a proxy."
   type        = string
   default     = ""
   validation {
@@ -169,7 +169,7 @@ variable "ui_dashboard_url" {
 }
 
 variable "ids_by" {
-  description = "Whether a read by id needs a right on the context, or on a subject."
+  description = "Whether a read by id needs a permission on the context, or on a subject."
   type        = string
   default     = "context"
   validation {
@@ -179,7 +179,7 @@ variable "ids_by" {
 }
 
 variable "access_cache_seconds" {
-  description = "Seconds by which a revocation may count late."
+  description = "Seconds for which keys and policies are cached, which delays a revocation by as much."
   type        = number
   default     = 0
 }
@@ -197,7 +197,7 @@ variable "audit_days" {
 }
 
 variable "kms_data_keys" {
-  description = "Keys that encrypt sensitive metadata, as NAME:CIPHERTEXT with commas between."
+  description = "Keys that encrypt sensitive metadata, as comma-separated NAME:CIPHERTEXT."
   type        = string
   default     = ""
 }
@@ -249,7 +249,7 @@ variable "changes_source" {
 }
 
 variable "event_bus" {
-  description = "Name of a bus of EventBridge that gets each change, such as default. Empty for none."
+  description = "Name of an EventBridge bus that gets each change, such as default. Empty for none."
   type        = string
   default     = ""
   validation {
@@ -291,7 +291,7 @@ variable "stream_arn" {
 }
 
 variable "alarm_topic_arn" {
-  description = "SNS topic for the alarm of the function of changes. If empty, there is no alarm."
+  description = "SNS topic for the alarm of the changes function. If empty, there is no alarm."
   type        = string
   default     = ""
 }
