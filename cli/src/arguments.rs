@@ -26,7 +26,7 @@ pub(crate) enum Arguments {
 #[command(
     name = "registrar",
     version,
-    about = "A Confluent-compatible schema registry over a folder or a DynamoDB table"
+    about = "A Confluent-compatible schema registry that stores its data in a folder or a DynamoDB table"
 )]
 #[command(after_help = EXIT_HELP, long_version = crate::version::LONG_VERSION.as_str())]
 pub(crate) struct Cli {
@@ -38,9 +38,9 @@ pub(crate) struct Cli {
 enum Command {
     /// Serve the registry over HTTP or HTTPS
     Serve(serve::Serve),
-    /// Bring a table or a data folder to the layout of this version; replace or stop all processes of earlier releases first
+    /// Upgrade a table or a data folder to this release's layout; replace or stop all processes of earlier releases first
     ///
-    /// It can be stopped at any moment, and goes on when it is run again. `serve` does this by itself for a data folder.
+    /// You can interrupt it at any time, and run it again to continue. `serve` does this by itself for a data folder.
     Upgrade(upgrade::Upgrade),
     #[command(flatten)]
     Tool(Box<ToolCommand>),

@@ -14,7 +14,7 @@ const SETTINGS_INTRODUCTION: &str = r#"Every setting is an environment variable.
 
 ## Sources
 
-If several sources set the same setting, the first of these counts:
+If several sources set the same setting, the first of these applies:
 
 1. a flag;
 2. a variable of this page;
@@ -31,7 +31,7 @@ nearest known setting and never shows the value. The variables that Kubernetes s
 
 ## The configuration file
 
-The file is TOML in UTF-8. A key is the name of the variable in lower case, without `REGISTRAR_` in front. There are no sections.
+The file is TOML in UTF-8. A key is the name of the variable in lower case, without the prefix `REGISTRAR_`. There are no sections.
 
 ```toml
 listen = "127.0.0.1:8081"
@@ -53,7 +53,7 @@ response_headers = ["set X-Frame-Options: DENY", "add Cache-Control: no-cache, n
 | JSON | tables and arrays; put a table with a heading, such as `[grants]`, after all plain keys |
 | a file or a folder | a string; a relative path starts at the folder of the configuration file, except inside `issuers` |
 
-A string with the text of the variable works for every key. The file is read once, at the start.
+Every key also accepts a string with the value that the variable would have. The file is read once, at the start.
 "#;
 
 fn check(page: &str, title: &str, source: &str, parts: &[String]) {
@@ -102,7 +102,7 @@ fn the_page_of_settings_is_current() {
         parts.push(format!("## {}", group.title));
         if group.settings.iter().all(|setting| setting.about().readers == Readers::Commands) {
             parts.push(
-                "The source of `import` has the same variables with `SOURCE_` in front, and the same file of profiles."
+                "The source of `import` has the same variables with the prefix `SOURCE_`, and the same profiles file."
                     .into(),
             );
         }

@@ -44,7 +44,7 @@ fn description(setting: &dyn Declared) -> String {
 pub(crate) fn variables_help() -> String {
     let mut lines = vec![
         "Further settings come from the environment, or from the file of --config. Its keys are the names of the variables".to_owned(),
-        "in lower case, without REGISTRAR_ in front. Flags override variables, and variables override the file.".to_owned(),
+        "in lower case, without the prefix REGISTRAR_. Flags override variables, and variables override the file.".to_owned(),
     ];
     let is_listed = |about: &About| about.is_for_serve() && about.flag_value.is_none() && !about.is_hidden;
     for group in declared::GROUPS {

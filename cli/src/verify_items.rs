@@ -59,7 +59,7 @@ impl ItemFlags {
 
     async fn open(&self, place: &DataPlace) -> Result<Store, String> {
         if matches!(place, DataPlace::Folder(folder) if !folder.is_dir()) {
-            return Err(format!("{place} is no folder"));
+            return Err(format!("{place} is not a folder"));
         }
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();
         Ok(place.connect(0).await?.store.with_keys(keys).with_exact_hash(registrar_formats::content_hash))

@@ -66,7 +66,7 @@ async function a_form_of_another_origin_changes_nothing({ person, ann, stranger 
   for (const origin of stranger.origins) {
     await person.page.goto(origin)
     await person.submit('Win', 403)
-    await person.sees('Forms count only from pages of')
+    await person.sees('Forms are accepted only from')
     assert.equal(await stateOf(ann), 'ENABLED')
   }
   // The same form counts on a page of the registry.

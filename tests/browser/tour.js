@@ -62,7 +62,7 @@ const filled = ({ guid, message }) => [
   ['api', '/subjects/{subject}/versions', { picture: 'api', height: 860 }],
   ['api?operation=registerSchema', 'registerSchema'],
   ['api?type=RegisterSchemaResponse', 'Member'],
-  ['api?error=40401', 'Calls that can answer'],
+  ['api?error=40401', 'Operations that can return'],
   ['authorize?issuer=corp', 'needs REGISTRAR_UI_URL', { status: 400 }],
   ['callback', 'needs REGISTRAR_UI_URL', { status: 400 }],
   ['nowhere', 'There is no page at this address.', { status: 404 }],
@@ -75,7 +75,7 @@ const EMPTY = [
   ['settings', 'There are no content rules.'],
   ['statistics', 'No dashboard is named.'],
 ]
-const OF_VIEWER = [['delete?subject=money', 'You lack the right', { status: 403 }]]
+const OF_VIEWER = [['delete?subject=money', 'You lack the permission', { status: 403 }]]
 const SIGNED_OUT = [['sign-in', 'Key id', { picture: 'sign-in' }]]
 
 class Album {

@@ -58,7 +58,7 @@ def answers_and_retries():
     for line, answers, status, shown in (
         ("health", [BUSY, HANG_UP, (429, {}), EMPTY], 0, "healthy"),
         ("health --retries 1", [BUSY, BUSY], 6, "503"),
-        ("health --retries 0 --timeout 1", [SILENT], 6, "no answer"),
+        ("health --retries 0 --timeout 1", [SILENT], 6, "no response"),
         ("health", [(200, {})], 1, "check the URL"),
         ("health", [(403, {})], 5, "403"),
         ("health", [(302, {}, ("Location", "/other"))], 1, "302"),

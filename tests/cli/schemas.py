@@ -213,7 +213,7 @@ def a_checkout_cannot_print_a_secret():
     for source in ("linked", "linked/a.proto", "imports/a.proto"):
         done = registrar("lint", source)
         shown = done.stdout + done.stderr
-        checks.true(done.returncode == 1 and "is no .avsc" in shown and "rk_hidden" not in shown, source + " is refused", repr(done))
+        checks.true(done.returncode == 1 and "is not an .avsc" in shown and "rk_hidden" not in shown, source + " is refused", repr(done))
     expect("inspect own/a.proto", 0, "M")
 
 

@@ -161,7 +161,7 @@ def test_each_form_is_registered_as_what_it_holds(online, tmp_path, file, conten
     ("a.yaml", "type: string\ntype: integer", "type is repeated"),
     ("a.yaml", "a0: &a0 x\n" + "".join(f"a{n + 1}: &a{n + 1} [{f'*a{n},' * 9}]\n" for n in range(12)), "too large"),
     ("a.avdl", "record A { " + "array<" * 5000, "at most 200 levels"),
-    ("a.avdl", 'import idl "token"; record A {}', "is no .avsc"),
+    ("a.avdl", 'import idl "token"; record A {}', "is not an .avsc"),
     ("a.avdl", "record A {} record B {}", "name one of a.avdl#A, a.avdl#B"),
 ], ids=range(8))
 def test_what_cannot_be_read_exactly_is_refused(registrar, tmp_path, file, content, error):

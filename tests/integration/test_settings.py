@@ -73,7 +73,7 @@ def test_the_probe_and_upgrade_read_the_file(serve, registrar, config):
     (f"local_kms_secret = {SECRET}", "line 2: local_kms_secret is not valid TOML"),
     ('policy_file = "absent"', "line 2: policy_file="),
     ('table = "t"', "line 2: table"),
-    ('tls_crt = "a"\ntls_key = "b"', "line 2: tls_crt is no setting and is ignored; the nearest one is tls_cert"),
+    ('tls_crt = "a"\ntls_key = "b"', "line 2: tls_crt is not a setting and is ignored; the nearest one is tls_cert"),
 ])
 def test_a_bad_file_stops_the_server(registrar, config, line, expected):
     done = registrar("serve", "--listen", "127.0.0.1:0", "--config", config("in_memory = true\n" + line))
@@ -92,15 +92,15 @@ def test_the_log_names_unknown_variables_and_keys(serve, config, tmp_path):
     with open(tmp_path / "log", "w") as log:
         serve("--config", path, env=variables | {"REGISTRAR_PINS_PER_COMMIT": "2"}, log=log)
     assert [json.loads(line)["fields"]["message"] for line in (tmp_path / "log").read_text().splitlines()] == [
-        "REGISTRAR_API_KYE is no setting and is ignored; the nearest one is REGISTRAR_API_KEY",
-        f"{path}, line 2: local_kms_secrt is no setting and is ignored; the nearest one is local_kms_secret",
+        "REGISTRAR_API_KYE is not a setting and is ignored; the nearest one is REGISTRAR_API_KEY",
+        f"{path}, line 2: local_kms_secrt is not a setting and is ignored; the nearest one is local_kms_secret",
     ]
 
 
 def test_a_command_warns_and_goes_on(serve, registrar):
     done = registrar("health", "--url", serve().url, env={"REGISTRAR_API_KYE": SECRET})
     assert (done.returncode, done.stdout) == (0, "healthy\n")
-    assert done.stderr == "registrar: warning: REGISTRAR_API_KYE is no setting and is ignored; the nearest one is REGISTRAR_API_KEY\n"
+    assert done.stderr == "registrar: warning: REGISTRAR_API_KYE is not a setting and is ignored; the nearest one is REGISTRAR_API_KEY\n"
 
 
 def test_an_empty_flag_does_not_open_the_registry(serve):

@@ -115,7 +115,7 @@ def test_unused_lists_what_nobody_has_fetched_and_nothing_refers_to(serve, regis
         return registrar("unused", "--days", days, "--url", server.url, "--output", "json")
 
     refused = unused(30)
-    assert refused.returncode == 1 and "cannot tell about 30 days" in refused.stderr
+    assert refused.returncode == 1 and "does not cover 30 days" in refused.stderr
 
     credentials = {"region_name": "us-east-1", "aws_access_key_id": "test", "aws_secret_access_key": "test"}
     table = boto3.resource("dynamodb", endpoint_url=dynamodb, **credentials).Table(name)
@@ -137,7 +137,7 @@ def test_unused_lists_what_nobody_has_fetched_and_nothing_refers_to(serve, regis
     assert "long-ago" in unused(30).stdout
 
     # The first day is recorded only in part.
-    assert "cannot tell about 40 days" in unused(40).stderr
+    assert "does not cover 40 days" in unused(40).stderr
 
     # A restart with the setting keeps the period, and one without it ends the period.
     for env, is_kept in [(ON, True), ({}, False)]:
@@ -146,7 +146,7 @@ def test_unused_lists_what_nobody_has_fetched_and_nothing_refers_to(serve, regis
         server = serve("--table", name, "--endpoint", dynamodb, env=ON)
         flushed(Registry(server.url))
         done = unused(30)
-        assert (done.returncode == 0, "cannot tell about 30 days" in done.stderr) == (is_kept, not is_kept), done.stderr
+        assert (done.returncode == 0, "does not cover 30 days" in done.stderr) == (is_kept, not is_kept), done.stderr
 
 
 def test_nothing_is_recorded_until_it_is_configured(serve, registrar):

@@ -95,7 +95,7 @@ def test_rpk_records_are_read_unless_bytes_are_lost(registry):
         assert "offset 7): bytes are lost" in (said := registry.refusal("decode", *flags, input=text)) and "%V{big32}%v" in said
     whole = json.dumps(record | {"value": "\2\6\ufffd"}, ensure_ascii=False)
     assert registry.decode(whole, *flags)[0]["value"]["note"] == "\ufffd"
-    assert "no record as kcat -J" in registry.refusal("decode", input='{"n": 1}')
+    assert "not a record as kcat -J" in registry.refusal("decode", input='{"n": 1}')
 
 
 def test_keep_going_counts_and_without_it_the_first_failure_ends(registry, messages):

@@ -119,7 +119,7 @@ def the_log_names_an_unknown_variable():
             checks.equal(function.invoke("GET", "/subjects")[0], 200, "an unknown variable does not stop a function")
         log.seek(0)
         text = log.read().decode()
-    warning = "REGISTRAR_METRIKS is no setting and is ignored; the nearest one is REGISTRAR_METRICS"
+    warning = "REGISTRAR_METRIKS is not a setting and is ignored; the nearest one is REGISTRAR_METRICS"
     checks.true(warning in text and "hunter2" not in text, "the log names the nearest setting, and no value", text)
 
 

@@ -55,7 +55,7 @@ def test_a_bundle_is_as_documented_and_no_damage_passes(rich, target):
         (body.replace(lines[3], b"") + last, "key", "added, removed or moved"),
         (b"", "key", "line 1"),
         (body + json.dumps(trailer).encode(), "key", "not signed"),
-        (body + last, "other", "does not fit the key"),
+        (body + last, "other", "does not match the key"),
     ]:
         Path("b").write_bytes(damaged)
         assert text in run("import", target, "--from-bundle", "b", "--public-key", key + ".pub", status=1).notes

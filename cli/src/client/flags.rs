@@ -16,7 +16,9 @@ const HEADING: &str = "Registry and output";
 #[derive(Debug, Args)]
 pub(crate) struct ServerFlags {
     #[arg(long, global = true, help_heading = HEADING)]
-    #[arg(help = "Address of the registry, or several with commas; no user or password [env: SCHEMA_REGISTRY_URL]")]
+    #[arg(
+        help = "URL of the registry, or several separated by commas, without user or password [env: SCHEMA_REGISTRY_URL]"
+    )]
     url: Option<String>,
     #[arg(long, global = true, help_heading = HEADING, value_name = "NAME")]
     #[arg(help = "Take URL and credentials from ~/.config/registrar/profiles.toml [env: REGISTRAR_PROFILE]")]
@@ -24,16 +26,16 @@ pub(crate) struct ServerFlags {
     /// PEM file of the CA certificates to trust for https, in place of the system's
     #[arg(long, global = true, help_heading = HEADING, value_name = "FILE")]
     ca_file: Option<String>,
-    #[arg(help = format!("Time for one attempt of a call [default: {}]", declared::REGISTRAR_CLIENT_TIMEOUT.kind.default))]
+    #[arg(help = format!("Timeout for one attempt of a request [default: {}]", declared::REGISTRAR_CLIENT_TIMEOUT.kind.default))]
     #[arg(long, global = true, help_heading = HEADING, value_name = "SECONDS")]
     timeout: Option<String>,
     #[arg(help = format!(
-        "Further rounds over the addresses after a transient failure [default: {}]",
+        "How often to retry all URLs after a transient failure [default: {}]",
         declared::REGISTRAR_CLIENT_RETRIES.kind.default
     ))]
     #[arg(long, global = true, help_heading = HEADING, value_name = "COUNT")]
     retries: Option<String>,
-    /// Form of the result on stdout
+    /// Output format
     #[arg(long, global = true, help_heading = HEADING, value_name = "FORM", default_value = "table")]
     pub(crate) output: Output,
 }
@@ -63,19 +65,17 @@ impl ServerFlags {
 pub(crate) struct ClientFlags {
     #[command(flatten)]
     pub(crate) server: ServerFlags,
-    /// Work on this data folder as its owner, while no server uses it
+    /// Work directly on this data folder, with all permissions; no server may be using it
     #[arg(long, global = true, help_heading = HEADING, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Work on this DynamoDB table as its owner, with the usual AWS credentials
+    /// Work directly on this DynamoDB table, with all permissions, using the usual AWS credentials
     #[arg(long, global = true, help_heading = HEADING, value_name = "NAME")]
     table: Option<String>,
     #[arg(long, global = true, help_heading = HEADING, value_name = "URL")]
-    #[arg(help = "Endpoint of DynamoDB, if not that of the region; only with --table [env: REGISTRAR_ENDPOINT]")]
+    #[arg(help = "Custom DynamoDB endpoint; only with --table [env: REGISTRAR_ENDPOINT]")]
     endpoint: Option<String>,
     #[arg(long, global = true, help_heading = HEADING)]
-    #[arg(
-        help = "Region of the table, if not that of the AWS configuration; only with --table [env: REGISTRAR_REGION]"
-    )]
+    #[arg(help = "Region of the table, overriding the AWS configuration; only with --table [env: REGISTRAR_REGION]")]
     region: Option<String>,
 }
 

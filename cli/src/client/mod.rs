@@ -28,7 +28,7 @@ impl Destination {
     pub(crate) async fn open(&self) -> Result<RegistryClient, Failure> {
         match self {
             Self::Data(DataPlace::Folder(folder)) if !folder.is_dir() => {
-                Err(format!("{} is no folder", folder.display()).into())
+                Err(format!("{} is not a folder", folder.display()).into())
             }
             _ => self.open_or_create().await,
         }

@@ -100,7 +100,7 @@ fn client_certificate(profile: &Profile) -> Result<Option<CertifiedKey>, String>
     let (chain, key) = (profile.required(Setting::ClientCertFile)?, profile.required(Setting::ClientKeyFile)?);
     // The error of the parser may quote the key.
     let secret = PrivateKeyDer::from_pem_slice(&read_secret_file(Path::new(key))?)
-        .map_err(|_| format!("{key} is no PEM file of a private key without a password"))?;
+        .map_err(|_| format!("{key} is not a PEM file of a private key without a password"))?;
     let provider = rustls::crypto::ring::default_provider();
     let pair = CertifiedKey::from_der(read_certificates(Path::new(chain))?, secret, &provider);
     pair.map(Some).map_err(|error| format!("cannot use {chain} with {key}: {error}"))

@@ -135,7 +135,7 @@ impl Profile {
         for (key, value) in table {
             let setting = key
                 .parse()
-                .map_err(|_| format!("{name}.{key} is no setting; docs/guides/command-line.md lists them"))?;
+                .map_err(|_| format!("{name}.{key} is not a setting; docs/guides/command-line.md lists them"))?;
             let value = match value {
                 toml::Value::String(path) if key.ends_with("_file") => {
                     let path =
@@ -170,7 +170,8 @@ impl Profile {
     }
 
     pub(super) fn number<T: FromStr>(&self, setting: Setting) -> Result<Option<T>, String> {
-        let parse = |text: &str| text.parse().map_err(|_| format!("{text} is no valid number for {}", setting.key()));
+        let parse =
+            |text: &str| text.parse().map_err(|_| format!("{text} is not a valid number for {}", setting.key()));
         self.get(setting).map(parse).transpose()
     }
 

@@ -21,7 +21,7 @@ pub(crate) struct Associations {
 
 #[derive(Debug, Subcommand)]
 enum AssociationsCommand {
-    /// List the associations of all topics, of one, or with a subject
+    /// List associations: all, those of one topic, or those of one subject
     #[command(after_help = online(&["registrar associations list --topic orders"]))]
     List {
         /// Only topics with this name
@@ -55,7 +55,7 @@ enum AssociationsCommand {
         /// The part of the records that the subject describes
         #[arg(long = "type", value_name = "PART", default_value = "value", value_parser = ["key", "value"])]
         part: String,
-        /// A strong association owns its subject [default: that of the registry]
+        /// A strong association owns its subject [default: chosen by the registry]
         #[arg(long, ignore_case = true, value_parser = ["strong", "weak"])]
         lifecycle: Option<String>,
     },

@@ -9,7 +9,7 @@ use registrar_client::{Transport, Whole, calls};
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar changes on"]))]
 pub(crate) struct Changes {
-    /// The new state; off ends all cursors
+    /// The new state; off invalidates all cursors
     state: State,
     #[command(flatten)]
     flags: ClientFlags,

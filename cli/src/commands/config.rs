@@ -14,7 +14,7 @@ pub(crate) struct Config {
     /// Set the compatibility level
     #[arg(long, ignore_case = true, value_parser = level_parser(), conflicts_with = "reset")]
     level: Option<Level>,
-    /// Set another member, such as normalize=true; a value is text unless it is true, false or an object; may be repeated
+    /// Set another option, such as normalize=true; a value is text unless it is true, false or an object; may be repeated
     #[arg(long, value_name = "NAME=VALUE", value_parser = member, conflicts_with = "reset")]
     set: Vec<(String, Value)>,
     #[command(flatten)]

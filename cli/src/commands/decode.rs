@@ -22,14 +22,14 @@ pub(crate) struct Decode {
     /// Files with messages; - is stdin
     #[arg(value_name = "FILE", default_value = "-")]
     files: Vec<PathBuf>,
-    /// How the bytes are written [default: by the first bytes; length must be named]
+    /// How the bytes are written [default: detected from the first bytes; length is never detected]
     #[arg(long)]
     format: Option<WrittenAs>,
     #[command(flatten)]
     record: RecordFlags,
     #[command(flatten)]
     messages: MessageFlags,
-    /// The CSV file that import --from-glue wrote, for messages in the frames of AWS Glue
+    /// The CSV file that import --from-glue wrote, for messages in the wire format of AWS Glue
     #[arg(long, value_name = "FILE")]
     id_table: Option<PathBuf>,
     #[command(flatten)]

@@ -78,7 +78,7 @@ enum DeksCommand {
         #[command(flatten)]
         deletion: KeyDeletion,
     },
-    /// Take the soft delete of a DEK or of one of its versions back
+    /// Restore a soft-deleted DEK, or one of its versions
     #[command(after_help = online(&["registrar deks undelete orders orders-value"]))]
     Undelete {
         #[command(flatten)]

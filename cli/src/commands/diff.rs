@@ -26,7 +26,7 @@ pub(crate) struct Diff {
         long,
         value_name = "WHEN",
         default_value = "auto",
-        help = "With auto, a terminal gets colours unless NO_COLOR is set"
+        help = "When to use colours; auto uses them on a terminal unless NO_COLOR is set"
     )]
     color: ColorChoice,
     /// End with status 3 if there is a change

@@ -40,7 +40,7 @@ enum DraftsCommand {
     /// Print a draft with its author and its schema
     #[command(after_help = online(&["registrar drafts get orders-value 1"]))]
     Get(DraftName),
-    /// Register a draft of someone else
+    /// Approve and register a draft that someone else wrote
     #[command(after_help = online(&["registrar drafts approve orders-value 1"]))]
     Approve {
         #[command(flatten)]

@@ -25,7 +25,7 @@ pub(crate) struct Encode {
     /// The Protobuf message [default: the first of the schema]
     #[arg(long, value_name = "NAME")]
     message_type: Option<String>,
-    /// Where the record names its schema
+    /// Where the record carries the id or guid of its schema
     #[arg(long, default_value = "prefix")]
     framing: Framing,
     /// How the bytes are written
@@ -132,7 +132,9 @@ impl Run<'_> {
         let encoded =
             encoded.map_err(|error| if error.is_syntax() { error.to_string().into() } else { refused(&error) })?;
         Ok(match flags.framing {
-            Framing::Prefix => (encoded.with_prefix(SchemaKey::Id(schema.id.ok_or("the registry tells no id")?)), None),
+            Framing::Prefix => {
+                (encoded.with_prefix(SchemaKey::Id(schema.id.ok_or("the registry returned no id")?)), None)
+            }
             Framing::Header => {
                 let header = encoded
                     .header(SchemaKey::Guid(schema.guid.ok_or("the registry has no guids; use --framing prefix")?));

@@ -35,7 +35,7 @@ enum ExportersCommand {
     /// Show the state of an exporter, and why it has paused
     #[command(after_help = online(&["registrar exporters status backup"]))]
     Status(Named),
-    /// Change a paused exporter; what is not given stays
+    /// Change a paused exporter; options that you omit keep their values
     #[command(after_help = online(&["registrar exporters update backup --subject ':*:'"]))]
     Update(Definition),
     /// Show the settings of an exporter, or change those of a paused one
@@ -49,7 +49,7 @@ enum ExportersCommand {
     /// Pause an exporter
     #[command(after_help = online(&["registrar exporters pause backup"]))]
     Pause(Named),
-    /// Let a paused exporter go on
+    /// Resume a paused exporter
     #[command(after_help = online(&["registrar exporters resume backup"]))]
     Resume(Named),
     /// Make a paused exporter compare everything again when it is resumed
@@ -73,7 +73,7 @@ struct Definition {
     /// Subject, or prefix with a *; * is the default context, :*: all contexts; may be repeated [default: *]
     #[arg(long = "subject", value_name = "PATTERN")]
     subjects: Vec<String>,
-    /// Context at the destination: the cluster id of the source, that of --to-context, or the same [default: AUTO]
+    /// Context at the destination: AUTO is the source's cluster id, CUSTOM is --to-context, NONE keeps the context [default: AUTO]
     #[arg(long, value_name = "TYPE", value_parser = ["AUTO", "CUSTOM", "NONE"])]
     context_type: Option<String>,
     /// Context at the destination; implies --context-type CUSTOM

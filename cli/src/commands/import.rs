@@ -20,16 +20,16 @@ const DEFAULT_STATE: &str = "registrar-import.json";
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar import --from https://old.example.com --url http://localhost:8081 --dry-run", "registrar import --from-bundle backup.jsonl --complete", "registrar import --from-bundle backup.jsonl --only 'orders-*'"]))]
 pub(crate) struct Import {
-    /// Run the preflight, and write nothing
+    /// Check for conflicts and print the plan, but write nothing
     #[arg(long)]
     dry_run: bool,
-    /// Follow the source until Ctrl-C or SIGTERM, with this pause between two rounds [default: 5]
+    /// Follow the source until Ctrl-C or SIGTERM, waiting this many seconds between polls [default: 5]
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "5", value_parser = seconds)]
     watch: Option<Duration>,
     /// The file that keeps the old modes until the import has ended
     #[arg(long, value_name = "FILE", default_value = DEFAULT_STATE)]
     state: PathBuf,
-    /// Give up an unfinished import: give the old modes back, and copy nothing more
+    /// Abandon an unfinished import: restore the previous modes, and copy nothing more
     #[arg(long, group = "origin", conflicts_with_all = ["dry_run", "watch"])]
     abandon: bool,
     #[command(flatten)]
@@ -67,14 +67,14 @@ struct SourceFlags {
     /// A registry of AWS Glue, with the usual AWS credentials and region
     #[arg(long, value_name = "REGISTRY", group = "origin", requires = "id_table")]
     from_glue: Option<String>,
-    /// The CSV file that gets the id of each UUID of Glue
+    /// Write the new id of each Glue schema version (UUID) to this CSV file
     #[arg(long, value_name = "FILE", conflicts_with_all = ["from", "from_profile", "from_topic_dump", "from_bundle", "from_folder"])]
     id_table: Option<PathBuf>,
-    /// Append this to the name of each schema of Glue; Confluent's serializers look for the topic with -value after it
+    /// Append this to each Glue schema name; Confluent's serializers expect the subject TOPIC-value
     #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
     #[arg(conflicts_with_all = ["from", "from_profile", "from_topic_dump", "from_bundle", "from_folder"])]
     glue_suffix: Option<String>,
-    /// Also copy API keys, the policy, and times and authors; needs an administrator of each registrar
+    /// Also copy API keys, the policy, and times and authors; needs the administrator role on the source and the target
     #[arg(long, conflicts_with_all = ["watch", "from_topic_dump", "from_folder", "from_glue"])]
     complete: bool,
     /// PEM file of the Ed25519 key whose signature the bundle must have
@@ -83,13 +83,13 @@ struct SourceFlags {
     /// Also read a subject or context that has settings and no version; only a registrar lists these
     #[arg(long, value_name = "SCOPE")]
     also: Vec<String>,
-    /// Go on if the target stores a text in another form, which changes its guid
+    /// Continue if the target stores a text in another form, which changes its guid
     #[arg(long)]
     accept_new_guids: bool,
 }
 
 #[derive(Args, Debug, Default)]
-#[command(next_help_heading = "Names, and what is left out")]
+#[command(next_help_heading = "Renaming and filtering")]
 struct MappingFlags {
     /// Copy only these subjects and the versions that they refer to, also into subjects that exist; `*` stands for any text
     #[arg(long, value_name = "GLOB", conflicts_with = "watch")]
@@ -106,7 +106,7 @@ struct MappingFlags {
     /// Leave the mode of a scope of the target as it is; scopes are written as for --keep-config
     #[arg(long, value_name = "SCOPE", value_parser = Mapping::pattern)]
     keep_mode: Vec<NamePattern>,
-    /// Give a subject another name; `old-*=new-*` changes a prefix; the first rule that fits counts
+    /// Give a subject another name; `old-*=new-*` changes a prefix; the first matching rule applies
     #[arg(long, value_name = "OLD=NEW", value_parser = renaming)]
     rename: Vec<(NamePattern, NamePattern)>,
     /// Put the subjects of a context into another, after --rename; `.` is the default context
@@ -193,8 +193,9 @@ fn print_plan(output: Output, plan: &PlanSummary) -> Result<(), Failure> {
     if conflicts.is_empty() {
         return Ok(());
     }
-    Err(Exit::Finding
-        .because("nothing is written; ways out: --map-context, --rename, --skip, --keep-config, --keep-mode"))
+    Err(Exit::Finding.because(
+        "nothing is written; resolve the conflicts with --map-context, --rename, --skip, --keep-config, --keep-mode",
+    ))
 }
 
 fn print_comparison(output: Output, comparison: &Comparison, time: Duration) -> Result<(), Failure> {

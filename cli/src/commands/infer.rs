@@ -48,7 +48,7 @@ pub(crate) struct Infer {
     /// The database of the table, for types such as timestamp and numeric whose meaning differs
     #[arg(long, ignore_case = true, requires = "columns")]
     dialect: Option<Database>,
-    /// Use an Avro type, as a name or in JSON, or another SQL type for an SQL type; may be repeated
+    /// Map an SQL type to an Avro type (a name or JSON) or to another SQL type; may be repeated
     #[arg(long, value_name = "SQL=TYPE", requires = "columns", value_parser = mapping)]
     map_type: Vec<(String, String)>,
     /// Start from the latest version of this subject, and add new fields as optional ones

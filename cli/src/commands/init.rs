@@ -12,7 +12,7 @@ use std::path::PathBuf;
 #[derive(Debug, Args)]
 #[command(after_help = offline(&["registrar init"]))]
 pub(crate) struct Init {
-    /// The top of the tree
+    /// The root folder of the schema files
     #[arg(default_value = ".")]
     folder: PathBuf,
     /// Print the file, and write nothing

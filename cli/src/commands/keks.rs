@@ -71,7 +71,7 @@ enum KeksCommand {
         #[command(flatten)]
         deletion: KeyDeletion,
     },
-    /// Take the soft delete of a KEK back
+    /// Restore a soft-deleted KEK
     #[command(after_help = online(&["registrar keks undelete orders"]))]
     Undelete(KekName),
 }
@@ -88,7 +88,7 @@ struct Details {
     /// What the KEK is for
     #[arg(long, value_name = "TEXT")]
     doc: Option<String>,
-    /// Property for the clients of the KMS; may be repeated, and together they replace all
+    /// Property for the clients of the KMS; may be repeated; the given properties replace all existing ones
     #[arg(long = "kms-property", value_name = "NAME=VALUE", value_parser = pair)]
     kms_properties: Vec<(String, String)>,
     /// Whether the registry itself wraps and unwraps DEKs with it

@@ -74,15 +74,15 @@ pub(crate) enum ToolCommand {
     Pull(pull::Pull),
     /// Write a registrar.toml for the schema files of a folder
     Init(init::Init),
-    /// Manage the exporters, by which a server copies subjects to another registry
+    /// Manage the exporters, which continuously copy subjects to another registry
     Exporters(exporters::Exporters),
     /// Register the versions of an exported folder that a registry lacks
     Apply(apply::Apply),
-    /// Check the invariants of a registry
+    /// Check that the data of a registry is consistent
     Verify(verify::Verify),
-    /// Say whether the registry answers and accepts the credentials
+    /// Check that the registry responds and accepts the credentials
     Health(health::Health),
-    /// Show the version and the deployment of a server
+    /// Show the program version and the deployment attributes of a server
     Info(info::Info),
     /// Check a deployment, and name the likely cause of each failure
     Doctor(doctor::Doctor),
@@ -116,7 +116,7 @@ pub(crate) enum ToolCommand {
     Delete(delete::Delete),
     /// Show a version's state, or deprecate, disable or enable it
     State(state::State),
-    /// Make a soft-deleted version live again
+    /// Restore a soft-deleted version
     Undelete(undelete::Undelete),
     /// Show when the versions of a subject were last fetched
     Usage(usage::Usage),
@@ -139,7 +139,7 @@ pub(crate) enum ToolCommand {
     Diff(diff::Diff),
     /// Show the name, fields and fingerprints of a schema
     Inspect(inspect::Inspect),
-    /// Copy a data folder as it is at one moment, also while a server uses it
+    /// Make a consistent copy of a data folder, even while a server uses it
     Backup(backup::Backup),
     /// Turn JSON into Kafka messages in the wire format
     Encode(encode::Encode),

@@ -31,7 +31,7 @@ enum PolicyCommand {
     /// Give a role to a principal or a group
     #[command(after_help = online(&["registrar policy grant group:jwt:corp:orders 'developer=orders-*'"]))]
     Grant(Granted),
-    /// Take a role back
+    /// Revoke a role from a principal or a group
     #[command(after_help = online(&["registrar policy revoke group:jwt:corp:orders 'developer=orders-*'"]))]
     Revoke(Granted),
     /// Replace the custom policies, and keep the grants

@@ -33,15 +33,15 @@ enum RulesCommand {
         #[arg(value_parser = name)]
         name: String,
     },
-    /// Add a rule whose name is free
+    /// Add a rule; fail if the name is in use
     #[command(after_help = online(&["registrar rules add --preset documented --level warn --subject '*-value'", "registrar rules add no-secrets --file rule.json"]))]
     Add {
-        /// Name of the rule [default: that of the preset or in the file]
+        /// Name of the rule [default: the name of the preset, or the name in the file]
         name: Option<String>,
         #[command(flatten)]
         rule: RuleFlags,
     },
-    /// Add a rule, or replace all of the one with this name
+    /// Add a rule, or replace the whole rule of this name
     #[command(after_help = online(&["registrar rules set documented --preset documented --inactive"]))]
     Set {
         /// Name of the rule

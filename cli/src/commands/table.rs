@@ -49,9 +49,9 @@ struct TableFlags {
     #[arg(long, value_name = "NAME", value_parser = table_name)]
     table: String,
     #[arg(long, value_name = "URL")]
-    #[arg(help = "Endpoint of DynamoDB, if not that of the region [env: REGISTRAR_ENDPOINT]")]
+    #[arg(help = "Custom DynamoDB endpoint [env: REGISTRAR_ENDPOINT]")]
     endpoint: Option<String>,
-    #[arg(long, help = "Region of the table, if not that of the AWS configuration [env: REGISTRAR_REGION]")]
+    #[arg(long, help = "Region of the table, overriding the AWS configuration [env: REGISTRAR_REGION]")]
     region: Option<String>,
 }
 

@@ -30,7 +30,7 @@ pub(crate) struct Usage {
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar unused --days 90", "registrar unused --days 30 --prefix orders-"]))]
 pub(crate) struct Unused {
-    /// No fetch today or on this many days before; the record must be as old
+    /// List versions not fetched today or in this many days before; usage must have been recorded for that long
     #[arg(long, value_name = "N")]
     days: u32,
     /// Only subjects that start with this; :.team: is a context, :*: all contexts
@@ -85,7 +85,7 @@ impl Unused {
         if usage.since.is_none_or(|since| since.saturating_add(DAY_MILLIS) > from) {
             let since =
                 usage.since.map_or("has not begun".into(), |since| format!("begins on {}", plain(&day(Some(since)))));
-            return Err(format!("the record of fetches {since}, so it cannot tell about {} days", self.days).into());
+            return Err(format!("usage recording {since}, so it does not cover {} days", self.days).into());
         }
         let mut unused = Vec::new();
         let is_idle =

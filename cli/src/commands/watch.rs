@@ -26,7 +26,7 @@ const POLL: Duration = Duration::from_secs(1);
     "registrar watch --cursor-file changes.cursor --once --output json",
 ]))]
 pub(crate) struct Watch {
-    /// Go on after the cursor in this file, and save the cursor there after each printed page
+    /// Resume after the cursor in this file, and save the cursor there after each printed page
     #[arg(long, value_name = "FILE")]
     cursor_file: Option<PathBuf>,
     /// Where to begin if there is no saved cursor: now, oldest, or a cursor

@@ -24,13 +24,13 @@ enum WebhooksCommand {
     /// List the webhooks with their state and last failure
     #[command(after_help = online(&["registrar webhooks list"]))]
     List,
-    /// List the changes that a webhook has given up
+    /// List the changes that a webhook could not deliver
     #[command(after_help = online(&["registrar webhooks dead-letters chat"]))]
     DeadLetters {
         /// Name of the webhook
         name: String,
     },
-    /// Send the dead letters again, and end a pause or a stop
+    /// Send the dead letters again, and resume a paused or stopped webhook
     #[command(after_help = online(&["registrar webhooks resend chat"]))]
     Resend {
         /// Name of the webhook

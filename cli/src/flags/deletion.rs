@@ -9,7 +9,7 @@ use serde_json::json;
 
 #[derive(Debug, Args)]
 pub(crate) struct KeyDeletion {
-    /// Remove a soft-deleted key for good; fields that it protects can never be decrypted again
+    /// Delete a soft-deleted key permanently; fields that it protects can never be decrypted again
     #[arg(long, requires = "yes")]
     permanent: bool,
     /// Confirm a permanent delete

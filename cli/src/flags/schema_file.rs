@@ -15,7 +15,7 @@ use std::path::PathBuf;
 pub(crate) struct SchemaFile {
     /// File of the schema, or - for stdin
     file: PathBuf,
-    /// Language of the file [default: by extension and content]
+    /// Schema type of the file [default: by extension and content]
     #[arg(long = "type", value_name = "TYPE", ignore_case = true, value_parser = type_parser())]
     language: Option<SchemaType>,
     /// A further folder with files that the schema imports or refers to; may be repeated

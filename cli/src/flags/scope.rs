@@ -16,7 +16,7 @@ use serde_json::Value;
 pub(crate) struct ScopeFlags {
     /// A subject, or a context such as :.team: [default: the registry]
     subject: Option<SubjectName>,
-    /// Remove the setting, so that the inherited one holds
+    /// Remove the setting, so that the inherited one applies
     #[arg(long)]
     reset: bool,
     #[command(flatten)]
@@ -43,7 +43,7 @@ impl ScopeFlags {
             }
         }
         let answer = in_effect(&client, setting, subject).await?;
-        let names = answer.as_object().ok_or("the response is no object; check the URL")?.keys();
+        let names = answer.as_object().ok_or("the response is not an object; check the URL")?.keys();
         self.server.output.show(&answer, &facts(&answer, names.map(String::as_str)))
     }
 }

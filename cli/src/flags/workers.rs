@@ -14,7 +14,7 @@ const LOCAL: NonZeroU16 = NonZeroU16::MIN.saturating_add(31);
 
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct WorkerFlags {
-    /// Calls at one time [default: 8, or 32 for a registry on this machine]
+    /// Number of concurrent requests [default: 8, or 32 for a registry on this machine]
     #[arg(long, value_name = "COUNT")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=256).try_map(NonZeroU16::try_from))]
     parallel: Option<NonZeroU16>,

@@ -25,7 +25,7 @@ const REPLACEMENT: &str = "\u{fffd}";
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct RecordFlags {
-    /// The header of the record that names the schema; the message then has no prefix
+    /// The value of the Kafka header that identifies the schema; the message then has no prefix
     #[arg(long, value_name = "HEX", requires = "format", value_parser = |text: &str| hex::parse(text).map(Vec::into_boxed_slice))]
     header: Option<Box<[u8]>>,
     /// The message has neither prefix nor header
@@ -34,10 +34,10 @@ pub(crate) struct RecordFlags {
     /// The type of a bare Protobuf message [default: the first of the schema]
     #[arg(long, value_name = "NAME", requires = "bare", conflicts_with = "header")]
     message_type: Option<String>,
-    /// Print each key with its value. The input has both: as JSON of a tool, as two lengths, or as two words on a line
+    /// Print each key with its value. The input must have both: as JSON from kcat or rpk, each after its length, or as two words on a line
     #[arg(long)]
     pub(crate) keys: bool,
-    /// What the keys are
+    /// How to print the keys
     #[arg(long, value_name = "FORMAT", requires = "keys", default_value = "auto")]
     key_format: KeyFormat,
     /// Print values as a consumer with this schema reads them: FILE, subject:NAME[@VERSION] or id:NUMBER
@@ -245,7 +245,7 @@ impl<'a> Decoder<'a> {
             return Ok(());
         }
         Err(unfit(format_args!(
-            "bytes are lost: a tool has replaced those that are no UTF-8 with U+FFFD; {SAFE_FLAGS}"
+            "bytes are lost: a tool has replaced those that are not UTF-8 with U+FFFD; {SAFE_FLAGS}"
         )))
     }
 

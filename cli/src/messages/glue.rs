@@ -42,9 +42,9 @@ pub(crate) fn open(message: &[u8]) -> Result<Option<Opened<'_>>, Failure> {
                 Err(error) => Err(unfit(format_args!("the frame of AWS Glue cannot be decompressed: {error}"))),
             }
         }
-        other => {
-            Err(unfit(format_args!("the message starts as a frame of AWS Glue, but {other} is no compression of it")))
-        }
+        other => Err(unfit(format_args!(
+            "the message starts as a frame of AWS Glue, but {other} is not one of its compression types"
+        ))),
     }
 }
 

@@ -15,7 +15,7 @@ pub(crate) struct MessageFlags {
     /// The JSON form of Avro [default: plain, but a union wrapper with two meanings is refused]
     #[arg(long, value_name = "FORM")]
     avro_json: Option<Form>,
-    /// Report each record that fails, and go on; the exit status is 3 if any did
+    /// Report each record that fails, and continue; the exit status is 3 if any did
     #[arg(long)]
     keep_going: bool,
 }

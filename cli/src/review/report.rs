@@ -15,11 +15,11 @@ enum ReportFormat {
 
 #[derive(Debug, Args)]
 pub(crate) struct ReportFlags {
-    /// With github, findings are annotations of a workflow run
+    /// Output format; github prints findings as GitHub Actions annotations
     #[arg(long, default_value = "text", conflicts_with = "output")]
     format: ReportFormat,
     #[arg(long, value_name = "WHEN", default_value = "auto")]
-    #[arg(help = "With auto, a terminal gets colours unless NO_COLOR is set")]
+    #[arg(help = "When to use colours; auto uses them on a terminal unless NO_COLOR is set")]
     color: ColorChoice,
     /// Print only findings and warnings
     #[arg(long, short)]

@@ -27,13 +27,13 @@ pub(crate) enum SchemaSource {
 
 #[derive(Debug, Args)]
 pub(crate) struct SourceFlags {
-    /// Language of a file; in a folder, the only language to read [default: by extension and content]
+    /// Schema type of a file; in a folder, read only schemas of this type [default: by extension and content]
     #[arg(long = "type", value_name = "TYPE", ignore_case = true, value_parser = type_parser())]
     language: Option<SchemaType>,
     /// A further folder with files that the schemas import or refer to; may be repeated
     #[arg(long, short = 'I', value_name = "DIR")]
     include: Vec<PathBuf>,
-    /// The configuration of the tree [default: the nearest registrar.toml]
+    /// The project's configuration file [default: the nearest registrar.toml]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     /// Use this environment of registrar.toml

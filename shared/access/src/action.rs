@@ -73,11 +73,11 @@ pub enum Action {
     RegisterUnchecked,
     /// Choose the id of a new version, which moves the counter of the context.
     ImportSchema,
-    /// Delete permanently, in addition to the action of the call.
+    /// Delete permanently, in addition to the action for the soft delete.
     DeletePermanently,
     /// Rewrap, delete and undelete DEKs.
     ManageDeks,
-    /// Get a DEK of a shared KEK in clear.
+    /// Get a DEK of a shared KEK in plaintext.
     ReadKeyMaterial,
     /// Create, change, test, delete and undelete KEKs.
     ManageKeks,
@@ -93,7 +93,7 @@ pub enum Action {
     ManageKeys,
     /// Read, create, change, pause and delete exporters, which can copy every subject.
     ManageExporters,
-    /// Read and change grants and custom policies; explain the rights of others.
+    /// Read and change grants and custom policies; explain the permissions of others.
     ManagePolicy,
 }
 

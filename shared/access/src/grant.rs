@@ -87,7 +87,7 @@ impl Grants {
     pub fn parse<'a>(pairs: impl IntoIterator<Item = (&'a String, &'a Vec<String>)>) -> Result<Self, String> {
         let read = |(to, roles): (&String, &Vec<String>)| {
             let invalid =
-                || format!("'{to}' is no principal such as key:NAME, and no group such as group:jwt:ISSUER:NAME");
+                || format!("'{to}' is neither a principal such as key:NAME nor a group such as group:jwt:ISSUER:NAME");
             let grantee = Grantee::parse(to).ok_or_else(invalid)?;
             Ok((grantee, roles.iter().map(|role| role.parse()).collect::<Result<_, String>>()?))
         };

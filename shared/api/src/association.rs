@@ -96,14 +96,14 @@ pub struct AssociationBatchResponse<'a> {
     pub results: Vec<AssociationResult<'a>>,
 }
 
-/// An error or an answer.
+/// An error or a result.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct AssociationResult<'a> {
     /// Why the request failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<ErrorBody>,
-    /// The answer.
+    /// The result.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub result: Option<AssociationResponse<'a>>,
 }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Config<'a> {
-    /// The subject that answers requests for this one.
+    /// The subject to which requests for this one are redirected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alias: Option<Text<'a>>,
     /// The same for requests to the key registry.
@@ -62,7 +62,7 @@ pub struct Config<'a> {
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(feature = "schemars", schemars(extend("nullable" = true)))]
 pub struct ConfigUpdateRequest<'a> {
-    /// The subject that answers requests for this one.
+    /// The subject to which requests for this one are redirected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alias: Option<Text<'a>>,
     /// The same for requests to the key registry.

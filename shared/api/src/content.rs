@@ -62,7 +62,7 @@ pub struct RuleSet<'a> {
     pub enable_at: Option<Text<'a>>,
 }
 
-/// One rule. Answers leave out empty members.
+/// One rule. Responses leave out empty members.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -123,7 +123,7 @@ pub struct SchemaTags<'a> {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaEntity<'a> {
-    /// The names from the outermost record to the entity, with dots between them; a dot in front is ignored.
+    /// The names from the outermost record to the entity, separated by dots; a leading dot is ignored.
     pub entity_path: Text<'a>,
     /// The kind of entity.
     #[cfg_attr(feature = "schemars", schemars(extend("enum" = ["sr_record", "sr_field"])))]

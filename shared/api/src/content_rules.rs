@@ -35,7 +35,7 @@ pub struct ContentRule<'a> {
     pub active: bool,
 }
 
-/// What a registration would answer now.
+/// The result that a registration would have now.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Validation {
@@ -50,7 +50,7 @@ pub struct Validation {
     /// Whether it would make a version, and not find one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_new: Option<bool>,
-    /// The version that it would answer.
+    /// The version that it would return.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
     pub version: Option<u32>,

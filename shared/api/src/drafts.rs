@@ -23,7 +23,7 @@ pub struct Draft<'a> {
     /// The principal that created it; absent if the caller was anonymous.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub created_by: Option<Text<'a>>,
-    /// When it was created, in milliseconds since 1970; not in the answer to its creation.
+    /// When it was created, in milliseconds since 1970; absent in the response that creates it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ts: Option<u64>,
     /// The schemas it refers to, with -1 replaced by a number.

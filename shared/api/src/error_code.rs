@@ -29,9 +29,9 @@ pub enum ErrorCode {
     NotAcceptable = 406,
     /// the request body did not arrive in time
     BodyTimeout = 408,
-    /// as 40901, if the setting for old clients is on
+    /// the same as 40901, with `REGISTRAR_LEGACY_CONFLICT_CODE=true`
     LegacyIncompatible = 409,
-    /// the configuration or mode is not as `If-Match` or `If-None-Match` demands
+    /// the configuration or mode does not meet the condition in `If-Match` or `If-None-Match`
     PreconditionFailed = 412,
     /// the request body is longer than the limit, or has more values
     BodyTooLarge = 413,
@@ -44,12 +44,12 @@ pub enum ErrorCode {
     TooManyRequests = 429,
     /// a bug; the log has the cause
     Internal = 500,
-    /// the keys of the issuer of a token cannot be had, or `/ready` cannot read the table; try again
+    /// the keys of the token's issuer cannot be fetched, or `/ready` cannot read the table; try again
     Unavailable = 503,
     /// the principal may not do this; `registrar auth explain` says why
     ///
-    /// The message names the action, and no subject that is hidden from the caller. What a search finds and the caller
-    /// may not read is answered as missing.
+    /// The message names the action, and no subject that is hidden from the caller. If a search finds something that the caller
+    /// may not read, it is reported as not found.
     Forbidden = 40301,
     /// the version is disabled, or the schema equals or refers to a disabled version
     Disabled = 40302,
@@ -121,9 +121,9 @@ pub enum ErrorCode {
     TooManyExporters = 40964,
     /// the KEK, or the version of the DEK, exists
     KekOrDekExists = 40971,
-    /// the versions of the DEK would have more than 400,000 bytes; delete old ones permanently, or take another KEK
+    /// the versions of the DEK would have more than 400,000 bytes; delete old ones permanently, or use another KEK
     TooManyDeks = 40972,
-    /// the policy has another epoch than the request names
+    /// the policy has changed since the epoch that the request names
     PolicyChanged = 40990,
     /// the subject has the maximum number of drafts
     TooManyDrafts = 40995,
@@ -131,11 +131,11 @@ pub enum ErrorCode {
     CursorGone = 41001,
     /// the schema, its type or a reference is invalid
     InvalidSchema = 42201,
-    /// the text is not a version
+    /// the value is not a valid version
     InvalidVersion = 42202,
-    /// the text is not a compatibility level
+    /// the value is not a compatibility level
     InvalidLevel = 42203,
-    /// the text is not a mode, or the mode cannot be set there
+    /// the value is not a mode, or the mode cannot be set there
     InvalidMode = 42204,
     /// the mode in force forbids the request, no schema ids are left in the range, the registry is a replica, or the
     /// feed of changes needs a newer layout
@@ -162,7 +162,7 @@ pub enum ErrorCode {
     /// settings allow, or a compatibility check takes too many steps; the message names the setting
     ///
     /// It is also the response if the table refuses an item or a transaction for its size; the log has the table's
-    /// message. On Lambda, any call answers it if its response is too long to be sent, and a write is then not made.
+    /// message. On Lambda, any request gets this error if its response is too long to be sent; a write is then not made.
     SchemaTooLarge = 42209,
     /// a rule of the rule set is invalid
     InvalidRuleSet = 42210,
@@ -178,16 +178,16 @@ pub enum ErrorCode {
     InvalidKekOrDek = 42271,
     /// the KEK to delete has a live DEK; for a permanent delete, any DEK
     KekReferenced = 42272,
-    /// the body names no state of a version
+    /// the body has no valid version state
     InvalidState = 42280,
     /// the table could not be read or written (the message says so if a disk is full, read-only or broken), or the key
     /// for sensitive metadata is missing
     Store = 50001,
-    /// the time of the request is used up; repeating the request is safe. "…; it may have taken effect": the last
-    /// transaction was not answered. Only the writing operations that have this code in rest-api.md; all others answer
-    /// 50001 then
+    /// the request timed out; repeating the request is safe. "…; it may have taken effect": the table did not confirm the last
+    /// transaction. Only writes for which Confluent has this code return it; all others return
+    /// 50001
     Timeout = 50002,
-    /// a call of the KMS for a shared KEK has failed; the log has the cause
+    /// a request to the KMS for a shared KEK failed; the log has the cause
     KmsFailed = 50070,
 }
 

@@ -8,14 +8,14 @@ const HEAD: &str = "\
 <!-- Generated from shared/api/src/error_code.rs: REGISTRAR_WRITE_DOCS=1 cargo test -p registrar-http openapi -->
 
 Every error has the body `{\"error_code\": CODE, \"message\": \"…\"}`. The HTTP status is the first three digits of the code.
-For every code from 500 the log has more. On AWS, API Gateway has errors of its own in the same form.
+For a 5xx status, the log has the cause. On AWS, API Gateway has errors of its own in the same form.
 
 | code | name | when |
 |---|---|---|
 ";
 
 const TAIL: &str = "
-## Codes that are never answered
+## Codes that are never returned
 
 Confluent declares 40902 and 42207, but does not raise them either. 50003 and 50004 are about a leader, which registrar does
 not have. Only clients raise 50005.

@@ -181,7 +181,7 @@ pub struct RegisterSchemaResponse<'a> {
     /// Whether it is soft-deleted; on stored versions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deleted: Option<bool>,
-    /// Where the new version breaks content rules of level WARN. An addition to Confluent's answer.
+    /// Where the new version breaks content rules of level WARN. Only in registrar.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "<[_]>::is_empty")]
     pub warnings: Cow<'a, [String]>,
 }
@@ -201,7 +201,7 @@ pub struct SubjectVersion<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct ContextId<'a> {
-    /// The context with a dot in front; `.` is the default one.
+    /// The context with a leading dot; `.` is the default one.
     pub context: Text<'a>,
     /// The id in that context.
     pub id: u32,

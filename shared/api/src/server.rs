@@ -81,7 +81,7 @@ pub struct SchemaRegistryDeployment<'a> {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schemars", schemars(extend("required" = [])))]
 pub struct Context<'a> {
-    /// The name with a dot in front.
+    /// The name with a leading dot.
     pub name: Text<'a>,
     /// The description, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -52,7 +52,7 @@ impl AwsReader {
                     _ => Exit::Failed,
                 };
                 let [name, message] = [refusal.error_type, refusal.message].map(|text| plain(&text.into()));
-                exit.because(format!("{target} answers {}: {name}: {message}", refusal.status))
+                exit.because(format!("{target} returned {}: {name}: {message}", refusal.status))
             }
         })
     }

@@ -54,7 +54,7 @@ impl Iam {
             _ => Exit::Failed,
         };
         let [code, message] = ["Code", "Message"].map(|name| element(&xml, name).unwrap_or("-"));
-        Err(exit.because(format!("iam:{action} answers {status}: {code}: {message}")))
+        Err(exit.because(format!("iam:{action} returned {status}: {code}: {message}")))
     }
 }
 

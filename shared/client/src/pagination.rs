@@ -28,7 +28,9 @@ impl RegistryClient {
             items.extend(self.read_extension(&call, &response)?);
             let next = next_query(response.headers()).map(|query| format!("{route}?{query}"));
             match next {
-                Some(next) if next == call.path => return Err(format!("the pages of {route} do not advance").into()),
+                Some(next) if next == call.path => {
+                    return Err(format!("the pagination of {route} does not advance").into());
+                }
                 Some(next) if items.len() < most => call.path = next,
                 _ => {
                     let goes_on = next.is_some() || items.len() > most;
@@ -50,7 +52,7 @@ impl RegistryClient {
                 return Ok(items);
             }
             let Value::Array(page) = self.read(&call, &response)? else {
-                return Err("the response is no list; check the URL".into());
+                return Err("the response is not a list; check the URL".into());
             };
             let known = items.len();
             items.extend(page.into_iter().filter(|item| seen.insert(item.to_string())));

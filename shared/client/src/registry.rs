@@ -104,7 +104,7 @@ impl Transport for RegistryClient {
             (None, None) => String::new(),
         };
         let hint = if status == StatusCode::UNAUTHORIZED { " (--help says where credentials come from)" } else { "" };
-        exit.because(format!("the registry answers {status}{detail}{hint}"))
+        exit.because(format!("the registry returned {status}{detail}{hint}"))
     }
 
     fn unreadable(&self, _: &Method, path: &str, error: &serde_json::Error) -> Failure {

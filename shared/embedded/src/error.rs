@@ -84,7 +84,7 @@ impl fmt::Display for OpenError {
             OpenErrorKind::Unusable(why) => f.write_str(why),
             OpenErrorKind::NotAFolder => f.write_str("is not a folder"),
             OpenErrorKind::NewerFormat(found) => {
-                write!(f, "was written by a newer registrar ({found}); this version cannot read it and left it alone")
+                write!(f, "was written by a newer registrar ({found}); this release cannot read it and left it alone")
             }
             OpenErrorKind::UnknownFormat => {
                 f.write_str("does not say which format the data has; is this a registrar folder?")

@@ -40,7 +40,7 @@ pub(crate) fn close_if_empty(dir: &Path) {
             fs::set_permissions(dir, fs::Permissions::from_mode(found.permissions().mode() & !0o077))
         });
         if let Err(error) = closed {
-            tracing::debug!(%error, folder = %dir.display(), "the folder keeps its mode");
+            tracing::debug!(%error, folder = %dir.display(), "the file permissions of the folder could not be changed");
         }
     }
 }

@@ -16,8 +16,8 @@ use std::io::{self, Read as _};
 use std::path::Path;
 
 const COPY: &str = "items.new";
-const READ_ONLY: &str = "has the format of registrar 0.1.0 and is read-only; start `registrar serve` once with the right \
-    to write to it, or on a copy, to take it over";
+const READ_ONLY: &str = "has the format of registrar 0.1.0 and is read-only; start `registrar serve` once with \
+    write permission on it, or on a copy, to upgrade it";
 
 const SERVED: &str = "has the format of registrar 0.1.0, but its items.db was used since; write `registrar-data 2` into \
     the format file to go on with items.db, or move items.db* away to take over registrar.db again";

@@ -83,7 +83,7 @@ async fn bodies_that_others_leave_no_room_for_are_429() {
     let held = service.receive(request(), std::future::pending(), async || ()).await.unwrap();
     let refused = service.receive(request(), std::future::pending(), async || ()).await.unwrap_err();
     let message = format!(
-        "Other requests hold nearly all of the {} bytes for bodies and answers; try again (REGISTRAR_MAX_BYTES_IN_FLIGHT)",
+        "Other requests hold nearly all of the {} bytes for bodies and responses; try again (REGISTRAR_MAX_BYTES_IN_FLIGHT)",
         2 * NEW.len()
     );
     check_error(&refused, 429, &message);

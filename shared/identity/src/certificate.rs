@@ -114,7 +114,7 @@ fn replacement(java: &str, groups: usize) -> Result<String, String> {
 }
 
 fn compile(pattern: &str) -> Result<Regex, String> {
-    Regex::new(pattern).map_err(|error| format!("'{pattern}' is no regular expression: {error}"))
+    Regex::new(pattern).map_err(|error| format!("'{pattern}' is not a regular expression: {error}"))
 }
 
 /// Returns the first certificate of a PEM text as DER.

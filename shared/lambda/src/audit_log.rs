@@ -21,7 +21,7 @@ pub(crate) struct AuditLog {
 
 impl AuditLog {
     pub(crate) fn new(lookup: &impl Fn(&str) -> Option<String>, delay_seconds: u64) -> Result<Self, String> {
-        let group = lookup(VARIABLE).ok_or_else(|| format!("the front audit-schedule needs {VARIABLE}"))?;
+        let group = lookup(VARIABLE).ok_or_else(|| format!("the event source audit-schedule needs {VARIABLE}"))?;
         Ok(Self { client: AwsClient::new(SERVICE, lookup)?, group, delay_seconds })
     }
 

@@ -96,7 +96,7 @@ impl AwsClient {
                 (false, bad_aws_certificate(&why))
             }
             CallError::NoResponse(failure) => {
-                (failure.cause.is_transient(), format!("no answer from {}: {failure}", self.endpoint()))
+                (failure.cause.is_transient(), format!("no response from {}: {failure}", self.endpoint()))
             }
             CallError::NotJson => (false, format!("the response of {} is not JSON", self.endpoint())),
             CallError::Refused(refusal) => {

@@ -18,7 +18,7 @@ impl Epilogue {
     /// Notes fetches, reads the gauges if a commit has changed them, and sends metrics and spans. No failure changes the answer.
     pub(crate) async fn run(&self, store: &Store, service: &HttpService) {
         if tokio::time::timeout(PATIENCE, service.store_fetches()).await.is_err() {
-            tracing::warn!("fetches were not noted in time; the next invocation repeats them");
+            tracing::warn!("fetches were not recorded in time; the next invocation repeats them");
         }
         if store.take_census_change() && self.metrics.is_some() {
             match store.for_request(&Deadline::new(TimeLimit::Within(PATIENCE))).census().await {

@@ -43,7 +43,7 @@ async fn decrypt(kms: &AwsClient, ciphertext: &str, mut budget: RetryBudget<'_>)
             Err(AwsError::Final(why)) => return Err(why),
             Err(AwsError::Passing(why)) => {
                 // Logged at each attempt, because init may end before the last one.
-                tracing::warn!(%why, "KMS is asked again");
+                tracing::warn!(%why, "the request to KMS is retried");
                 budget.transient(&why).await.map_err(|error| error.to_string())?;
             }
         }

@@ -126,7 +126,7 @@ async fn handle_in_time(
     Ok(answer::write(source, response))
 }
 
-const OTHER_FRONT: &str = "The event is not from a front that REGISTRAR_FRONTS names";
+const OTHER_FRONT: &str = "The event is not from a source that REGISTRAR_FRONTS names";
 
 const HTTP_API: &str = "Events of an HTTP API are not served, since it decodes the path; use a REST API, a function \
                         URL or a load balancer";

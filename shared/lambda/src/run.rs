@@ -220,13 +220,13 @@ async fn both_waits(
 ) -> Result<DataKeys, InitError> {
     let keys = timeout_at(end, keys)
         .await
-        .map_err(|_| InitError(format!("{}: KMS did not answer at init", keys::VARIABLE)))??;
+        .map_err(|_| InitError(format!("{}: KMS did not respond at init", keys::VARIABLE)))??;
     match timeout_at(end, table).await {
         Ok(Ok(())) => {}
         Ok(Err(error @ StoreError::Broken(_))) => return Err(InitError(error.to_string())),
         Ok(Err(error)) if is_bad_certificate(&error) => return Err(InitError(error.to_string())),
         Ok(Err(error)) => tracing::error!(%error, "the table could not be read at init"),
-        Err(_) => tracing::error!("the table did not answer at init"),
+        Err(_) => tracing::error!("the table did not respond at init"),
     }
     Ok(keys)
 }

@@ -72,7 +72,7 @@ pub(crate) fn arns(issuers: &Issuers, are_for_pages: bool) -> Vec<String> {
 /// Reads the current value of a secret, in one attempt.
 pub(crate) async fn value(client: &AwsClient, arn: &str) -> Result<Vec<u8>, String> {
     let answer = timeout(TIMEOUT, client.call("GetSecretValue", &json!({ "SecretId": arn }))).await;
-    let answer = answer.map_err(|_| "no answer in time")?.map_err(|error| error.to_string())?;
+    let answer = answer.map_err(|_| "no response in time")?.map_err(|error| error.to_string())?;
     let binary = || STANDARD.decode(answer["SecretBinary"].as_str()?).ok();
     Ok(answer["SecretString"].as_str().map(Vec::from).or_else(binary).ok_or("the response holds no secret")?)
 }

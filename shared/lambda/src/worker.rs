@@ -50,5 +50,5 @@ impl Worker {
 /// Calls `PutEvents` of EventBridge, in one attempt.
 pub async fn put_events(request: &Value) -> Result<Value, String> {
     let answer = timeout(TIMEOUT, AwsClient::new(EVENTS, &variable)?.call("PutEvents", request)).await;
-    answer.map_err(|_| "EventBridge has not answered in time")?.map_err(|error| error.to_string())
+    answer.map_err(|_| "EventBridge did not respond in time")?.map_err(|error| error.to_string())
 }

@@ -30,7 +30,7 @@ impl LocalRegistry {
     /// `("REGISTRAR_COMPATIBILITY_LEVEL", "FULL")`. Those of the listener, the web UI, monitoring and deliveries have no effect.
     pub fn with_settings(folder: Option<&Path>, settings: &[(&str, &str)]) -> Result<Self, Failure> {
         if let Some((name, _)) = settings.iter().find(|(name, _)| declared::by_name(name).is_none()) {
-            return Err(Exit::Usage.because(format!("{name} is no setting; docs/reference/settings.md lists them")));
+            return Err(Exit::Usage.because(format!("{name} is not a setting; docs/reference/settings.md lists them")));
         }
         let lookup =
             |wanted: &str| settings.iter().rfind(|(name, _)| *name == wanted).map(|(_, value)| (*value).to_owned());

@@ -64,7 +64,7 @@ impl Metric {
     /// Returns the description.
     pub fn definition(self) -> Definition {
         let (name, kind, labels, help): (_, _, &[&str], _) = match self {
-            Self::Requests => ("registrar_requests_total", Counter, &["status", "operation"], "Answered requests"),
+            Self::Requests => ("registrar_requests_total", Counter, &["status", "operation"], "Completed requests"),
             Self::RequestDuration => (
                 "registrar_request_duration_seconds",
                 Histogram(&DURATION_BOUNDS),
@@ -98,21 +98,29 @@ impl Metric {
                 ("registrar_removed_schemas_total", Counter, &["type"], "Schema ids that permanent deletes removed")
             }
             Self::TableCalls => {
-                ("registrar_table_calls_total", Counter, &["call"], "Calls of the table, each attempt by itself")
+                ("registrar_table_calls_total", Counter, &["call"], "Requests to the table, counting each attempt")
             }
             Self::TableUnits => (
                 "registrar_table_units_total",
                 Counter,
                 &["kind"],
-                "Capacity units that DynamoDB reports for successful calls",
+                "Capacity units that DynamoDB reports for successful requests",
             ),
-            Self::Retries => {
-                ("registrar_retries_total", Counter, &[], "Calls that were repeated after a passing failure")
+            Self::Retries => (
+                "registrar_retries_total",
+                Counter,
+                &[],
+                "Requests to the table that were retried after a transient failure",
+            ),
+            Self::Conflicts => {
+                ("registrar_conflicts_total", Counter, &[], "Operations that conflicted with a concurrent write")
             }
-            Self::Conflicts => ("registrar_conflicts_total", Counter, &[], "Operations that another writer overtook"),
-            Self::Deadlines => {
-                ("registrar_deadlines_total", Counter, &[], "Calls and operations that ran out of time or attempts")
-            }
+            Self::Deadlines => (
+                "registrar_deadlines_total",
+                Counter,
+                &[],
+                "Table requests and operations that ran out of time or attempts",
+            ),
             Self::Subjects => (
                 "registrar_subjects",
                 Gauge,

@@ -84,7 +84,7 @@ impl HttpsClient {
     pub async fn send_within(&self, request: Request<Bytes>, timeout: Duration) -> Result<Response<Bytes>, NoResponse> {
         let proxy = self.connector.proxies.of(request.uri()).map_err(|why| Cause::ProxySetting.because(why))?;
         let outcome = tokio::time::timeout(timeout, Box::pin(self.exchange(request, proxy))).await;
-        let outcome = outcome.unwrap_or_else(|_| Err(Cause::Lost.because(format!("no answer in {timeout:?}"))));
+        let outcome = outcome.unwrap_or_else(|_| Err(Cause::Lost.because(format!("no response in {timeout:?}"))));
         outcome.map_err(|failure| match proxy {
             Some(proxy) => failure.cause.because(format!("through {proxy}: {}", failure.reason)),
             None => failure,
@@ -132,7 +132,7 @@ fn diagnosed(error: &legacy::Error) -> NoResponse {
 }
 
 fn refused_by_proxy() -> NoResponse {
-    Cause::ProxySetting.because("the proxy answers 407; its URL needs the right USER:PASSWORD@ before the host")
+    Cause::ProxySetting.because("the proxy returned 407; its URL needs the correct USER:PASSWORD@ before the host")
 }
 
 fn size(bytes: usize) -> String {

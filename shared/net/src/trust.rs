@@ -80,7 +80,7 @@ pub fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, St
     certificates
         .ok()
         .filter(|all| !all.is_empty())
-        .ok_or_else(|| format!("{} is no PEM file of certificates", path.display()))
+        .ok_or_else(|| format!("{} is not a PEM file of certificates", path.display()))
 }
 
 /// Reads CA certificates from a PEM file.

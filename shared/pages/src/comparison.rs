@@ -105,7 +105,7 @@ impl Comparison {
             }
             if read == MOST_READ {
                 comparison.cut =
-                    Some("Only the newest hundred versions were read. The page Check compares all.".into());
+                    Some("Only the newest hundred versions were read. The Check page compares all versions.".into());
                 break;
             }
             let old = api.version(&summary.subject, version).await?;

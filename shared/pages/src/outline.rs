@@ -19,9 +19,7 @@ pub(crate) async fn of(page: &Page<'_>, schema: &Schema) -> Result<Outline, Page
         one.fields.iter().map(move |field| own + field.name.len() + field.kind.len()).chain([own])
     });
     if paths.sum::<usize>() > MAX_PATH_BYTES {
-        return Err(PageError::unfit(
-            "The names of its fields are too long in all to be shown one by one. Read the text.",
-        ));
+        return Err(PageError::unfit("Its field names are too long in total to be listed. See the schema text."));
     }
     Ok(outline)
 }

@@ -110,6 +110,6 @@ impl Page<'_> {
             return Ok(());
         }
         let status = if self.principal().is_some() { StatusCode::FORBIDDEN } else { StatusCode::UNAUTHORIZED };
-        Err(PageError::new(status, format!("You lack the right {} on subject '{subject}'.", action.name())))
+        Err(PageError::new(status, format!("You lack the permission {} on subject '{subject}'.", action.name())))
     }
 }

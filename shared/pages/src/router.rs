@@ -68,7 +68,7 @@ async fn routed(visit: &Visit<'_>, body: Bytes) -> Answer {
         let fields = Fields::of_form(&request.headers, body).await?;
         if !signer.is_token(&session, fields.text("token")) {
             return Err(PageError::forbidden(
-                "The form is of another session. Load its page again, and send it again.",
+                "The form belongs to another session. Reload the page, and send the form again.",
             ));
         }
         return in_session(name, visit, &site, &signer, &session, fields).await;
@@ -95,7 +95,7 @@ fn check_origin(visit: &Visit<'_>, site: &Site) -> Result<(), PageError> {
         return Ok(());
     }
     Err(PageError::forbidden(format!(
-        "Forms count only from pages of {}. They need HTTPS, or else localhost. Behind a proxy, set REGISTRAR_UI_URL.",
+        "Forms are accepted only from {}, over HTTPS or on localhost. Behind a proxy, set REGISTRAR_UI_URL.",
         site.origin
     )))
 }

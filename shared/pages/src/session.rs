@@ -53,7 +53,8 @@ pub(crate) struct Session {
 impl Session {
     pub(crate) fn new(visitor: Visitor) -> Result<Self, PageError> {
         let mut id = [0; 16];
-        let failed = |_| PageError::unavailable("No session can be made now.", "the system gives no random bytes");
+        let failed =
+            |_| PageError::unavailable("No session can be made now.", "the system's random number generator failed");
         SystemRandom::new().fill(&mut id).map_err(failed)?;
         Ok(Self { id: u128::from_be_bytes(id), visitor })
     }

@@ -8,7 +8,7 @@ use registrar_store::{
     Effect, FeedCursor, FeedError, FeedPage, Key, Layout, Scope, ask_consumer, forget_consumer, switch_feed,
 };
 
-/// The kind of consumer under which webhooks note their progress.
+/// The kind of consumer under which webhooks store their progress.
 pub const WEBHOOK: &str = "webhook";
 /// The dead letters that one transaction removes.
 const REMOVED: usize = 90;

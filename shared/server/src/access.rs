@@ -28,8 +28,8 @@ pub(crate) async fn mode(gate: &GateOptions, store: &Store, address: SocketAddr)
         Ok(AccessMode::Anonymous)
     } else {
         Err(format!(
-            "everybody who reaches {address} could change the registry; close it with `registrar keys create --principal admin \
-             --role administrator` and --data or --table, or open it with --access anonymous (in a container, add the \
+            "everybody who reaches {address} could change the registry; require authentication with `registrar keys create --principal admin \
+             --role administrator` and --data or --table, or allow that with --access anonymous (in a container, add the \
              variable REGISTRAR_ACCESS=anonymous)"
         ))
     }

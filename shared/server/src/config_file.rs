@@ -79,7 +79,7 @@ impl ConfigFile<'_> {
         let last = key.rsplit('.').next().and_then(by_key).map(Declared::about).filter(|about| is_key_of_file(about));
         let known = last.or_else(|| nearest(key, is_key_of_file)).map(About::key).unwrap_or_default();
         let (place, key) = (self.place(at), key.escape_debug());
-        warnings.push(format!("{place}: {key} is no setting and is ignored; the nearest one is {known}"));
+        warnings.push(format!("{place}: {key} is not a setting and is ignored; the nearest one is {known}"));
     }
 
     /// Returns the text of the variable, or what the value should be.

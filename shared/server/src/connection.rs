@@ -25,7 +25,7 @@ const LINGER: Duration = Duration::from_secs(2);
 
 const HEAD_TOO_LONG: (StatusCode, &str) = (
     StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE,
-    "The request has more than 100 headers, or its head is longer than the limit (REGISTRAR_MAX_HEADER_BYTES)",
+    "The request has more than 100 headers, or its request line and headers are longer than the limit (REGISTRAR_MAX_HEADER_BYTES)",
 );
 
 /// Accepts clients and answers their requests. Cheap to clone.
@@ -71,7 +71,7 @@ impl Acceptor {
         let (stream, address) = listener.accept().await?;
         // Answers are one small write each; waiting to fill a packet only delays them.
         if let Err(error) = stream.set_nodelay(true) {
-            tracing::debug!(%error, "could not switch off delays");
+            tracing::debug!(%error, "could not set TCP_NODELAY");
         }
         let peer = Peer { address: Some(address.ip().to_canonical()), ..Peer::default() };
         Ok(Client { stream: Box::new(stream), peer, place })
@@ -169,7 +169,7 @@ fn answered(service: HttpService, received: Received) -> Work {
 fn with_body(written: &[u8], refuse: impl Fn(StatusCode, &str) -> Response<Bytes>) -> Option<Bytes> {
     const EMPTY: &[u8] = b"\r\ncontent-length: 0\r\n";
     let (status, message) = match written.strip_prefix(b"HTTP/1.")?.get(2..5)? {
-        b"400" => (StatusCode::BAD_REQUEST, "This is no HTTP request"),
+        b"400" => (StatusCode::BAD_REQUEST, "This is not an HTTP request"),
         b"414" => (StatusCode::URI_TOO_LONG, "The URL is longer than the limit of 65534 bytes"),
         b"431" => HEAD_TOO_LONG,
         _ => return None,

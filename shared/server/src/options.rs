@@ -62,7 +62,7 @@ impl ServeOptions {
             tls,
             settings,
             warnings: Vec::from_iter(
-                ignored.map(|names| format!("these settings mean nothing here and are ignored: {names}")),
+                ignored.map(|names| format!("these settings do not apply to registrar and are ignored: {names}")),
             ),
         })
     }

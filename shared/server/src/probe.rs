@@ -25,6 +25,6 @@ fn ask(server: &ServeOptions) -> io::Result<()> {
     BufReader::new(stream).take(MAX_STATUS_BYTES).read_line(&mut status)?;
     match status.split(' ').nth(1) {
         Some("200") => Ok(()),
-        _ => Err(io::Error::other(format!("it answers {:?}", status.trim_end()))),
+        _ => Err(io::Error::other(format!("it returned {:?}", status.trim_end()))),
     }
 }

@@ -59,14 +59,14 @@ pub async fn serve(options: ServeOptions) -> Result<(), String> {
     let may_write = !opened.is_read_only && !settings.http.replica;
     settings.http.feed = FeedOptions { holds_requests: true, is_read_only: !may_write };
     if !may_write && !receivers.is_empty() {
-        return Err("webhooks note their progress in the data, which this server may not write".to_owned());
+        return Err("webhooks store their progress in the data, which this server may not write".to_owned());
     }
     if may_write {
         tokio::spawn(audit::keep_expiring(opened.store.clone()));
     }
     if let Some(file) = audit_file {
         if !may_write {
-            return Err("--audit-file notes its progress in the data, which this server may not write".to_owned());
+            return Err("--audit-file stores its progress in the data, which this server may not write".to_owned());
         }
         tokio::spawn(audit::keep_copying(opened.store.clone(), file, settings.http.audit.copy_delay_seconds));
     }

@@ -56,13 +56,17 @@ impl fmt::Debug for GeneratedKey {
 
 fn generated() -> io::Result<String> {
     let mut bytes = [0; 32];
-    SystemRandom::new().fill(&mut bytes).map_err(|_| io::Error::other("the system gives no random bytes"))?;
+    SystemRandom::new()
+        .fill(&mut bytes)
+        .map_err(|_| io::Error::other("the system's random number generator failed"))?;
     Ok(Sha256Hash(bytes).to_string())
 }
 
 fn in_memory(is_table_shared: bool) -> Read {
     if is_table_shared {
-        tracing::warn!("sessions of the web UI hold only for this process; give all servers one REGISTRAR_UI_KEY_FILE");
+        tracing::warn!(
+            "sessions of the web UI are valid only for this process; give all servers one REGISTRAR_UI_KEY_FILE"
+        );
     }
     generated().map(|key| key.as_bytes().into()).map_err(|error| error.to_string())
 }

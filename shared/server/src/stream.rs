@@ -44,7 +44,7 @@ impl ClientStream {
         let patience = self.patience;
         let waiting = self.waiting.get_or_insert_with(|| Box::pin(sleep(patience)));
         ready!(waiting.as_mut().poll(context));
-        Poll::Ready(Err(io::Error::new(ErrorKind::TimedOut, "the client takes nothing in")))
+        Poll::Ready(Err(io::Error::new(ErrorKind::TimedOut, "the client does not read the response")))
     }
 
     fn write_rest(&mut self, context: &mut Context<'_>) -> Poll<io::Result<usize>> {

@@ -70,7 +70,7 @@ impl TlsFiles {
         let stamps = self.stamps();
         // The error of the parser may quote the key.
         let key = PrivateKeyDer::from_pem_slice(&read_secret_file(&self.key)?)
-            .map_err(|_| format!("{} is no PEM file of a private key without a password", self.key.display()))?;
+            .map_err(|_| format!("{} is not a PEM file of a private key without a password", self.key.display()))?;
         let mut config = ServerConfig::builder_with_provider(default_provider().into())
             .with_protocol_versions(&[&TLS13, &TLS12])
             .map_err(|error| error.to_string())?

@@ -14,7 +14,7 @@ const LOGGED: usize = 50_000;
 /// each of the two parts. An error is one line.
 pub async fn upgrade(place: &DataPlace, report: impl Fn(&str)) -> Result<(), String> {
     if matches!(place, DataPlace::Folder(folder) if !folder.is_dir()) {
-        return Err(format!("{place} is no folder"));
+        return Err(format!("{place} is not a folder"));
     }
     let store = place.connect(0).await?.store;
     let failed = |error| format!("{place}: {error}");
@@ -43,7 +43,7 @@ pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), Str
 
 async fn rebuild_folder(store: &Store, searches: bool) -> Result<(), StoreError> {
     if store.switch_layout().await? {
-        tracing::info!("the data have layout {LAYOUT} now, which earlier releases cannot open");
+        tracing::info!("the data has layout {LAYOUT} now, which earlier releases cannot open");
     }
     if needs_recount(store).await? {
         tracing::info!("counting subjects, versions and schemas");

@@ -26,6 +26,6 @@ pub(crate) async fn keep_ending(service: HttpService) {
 /// Writes what the last requests have noted.
 pub(crate) async fn finish(service: &HttpService) {
     if timeout(2 * PAUSE, service.store_fetches()).await.is_err() {
-        tracing::warn!("the last fetches were not noted");
+        tracing::warn!("the last fetches were not recorded");
     }
 }

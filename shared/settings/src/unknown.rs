@@ -17,7 +17,7 @@ pub fn unknown_variables(environment: impl IntoIterator<Item = (OsString, OsStri
             return None;
         }
         let known = nearest(rest, |_| true)?.name;
-        Some(format!("{} is no setting and is ignored; the nearest one is {prefix}{known}", whole.escape_debug()))
+        Some(format!("{} is not a setting and is ignored; the nearest one is {prefix}{known}", whole.escape_debug()))
     };
     let mut warnings: Vec<_> = environment.into_iter().filter_map(warning).collect();
     warnings.sort();

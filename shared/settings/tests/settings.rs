@@ -78,7 +78,7 @@ fn an_unknown_variable_gets_the_nearest_name() {
     ] {
         assert_eq!(
             warnings(name, "hunter2"),
-            [format!("{name} is no setting and is ignored; the nearest one is {known}")]
+            [format!("{name} is not a setting and is ignored; the nearest one is {known}")]
         );
     }
     assert_eq!(warnings("REGISTRAR_PORT", "8081").len(), 1);

@@ -80,7 +80,7 @@ impl<'a> Reader<'a> {
 
     pub(crate) fn schemas_of(&self, file: SourceFile, reason: Reason) -> Result<Schemas, Failure> {
         let told = if let Reason::Named(told) = reason { told } else { None };
-        let unknown = || Exit::Usage.because(format!("{} is no {EXTENSIONS} file; give --type", file.label));
+        let unknown = || Exit::Usage.because(format!("{} is not an {EXTENSIONS} file; give --type", file.label));
         let syntax = Syntax::of(&file.path).or(told.map(Syntax::of_language)).ok_or_else(unknown)?;
         let converted =
             input::convert(&file.path, syntax, &file.text, reason, &|user, name| self.idl_import(user, name));

@@ -337,7 +337,7 @@ impl Search {
                     error.to_string()
                 }
                 Some(Err(error)) => return Err(unreadable(&file, &error)),
-                None if input::is_named_like_a_schema(&file) => format!("it is no {EXTENSIONS} file"),
+                None if input::is_named_like_a_schema(&file) => format!("it is not an {EXTENSIONS} file"),
                 None if file.is_symlink() && file.is_dir() => {
                     "it is a link to a folder; give that folder as a path".to_owned()
                 }

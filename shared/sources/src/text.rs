@@ -118,6 +118,6 @@ impl LinkedSchema {
 
     /// Returns the failure of a command that needs this schema.
     pub fn invalid(&self, error: &impl Display) -> Failure {
-        format!("{} is no valid {} schema: {error}", self.own.label, self.own.schema_type.name()).into()
+        format!("{} is not a valid {} schema: {error}", self.own.label, self.own.schema_type.name()).into()
     }
 }

@@ -46,7 +46,8 @@ impl FileTree<'_> {
     pub(crate) fn read(&self, path: &Path) -> io::Result<Content> {
         let Some((repository, blobs)) = self.revision_of(path) else {
             let real = path.canonicalize()?;
-            Syntax::of(&real).ok_or_else(|| io::Error::other(format!("{} is no {EXTENSIONS} file", real.display())))?;
+            Syntax::of(&real)
+                .ok_or_else(|| io::Error::other(format!("{} is not an {EXTENSIONS} file", real.display())))?;
             return read_any(&real);
         };
         let mut path = path.to_owned();

@@ -145,7 +145,7 @@ impl Api {
         let (path, mut entries) = (&call.path, Vec::new());
         match self.pages(path, is_unsupported, &mut |entry| entries.push(entry)).await? {
             Listing::OnePage if entries.len() == USUAL_LIMIT => Err(self.fault(&format!(
-                "{path} has exactly {USUAL_LIMIT} entries and no pages, so it may be cut; raise that registry's limit"
+                "{path} has exactly {USUAL_LIMIT} entries and no pagination, so it may be truncated; raise that registry's limit"
             ))),
             Listing::Complete | Listing::OnePage => self.decode(path, entries).map(Some),
             Listing::Unsupported => Ok(None),

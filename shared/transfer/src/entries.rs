@@ -115,7 +115,7 @@ pub(crate) fn text(value: &Value) -> &str {
 /// Refuses an entry of a file that is no object.
 pub(crate) fn checked(key: &EntryKey, mut value: Value) -> Result<Value, String> {
     if !value.is_object() {
-        return Err(format!("the {} {} is no JSON object", key.kind.name(), key.name));
+        return Err(format!("the {} {} is not a JSON object", key.kind.name(), key.name));
     }
     value.sort_all_objects();
     Ok(value)

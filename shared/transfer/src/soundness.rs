@@ -27,7 +27,7 @@ pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
             found("reference", format!("refers to {target}, which is missing"));
         }
         if !ordered.contains(key) {
-            found("reference", "has references that lead into a circle".to_owned());
+            found("reference", "has circular references".to_owned());
         }
     }
     findings

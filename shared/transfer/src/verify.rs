@@ -72,7 +72,7 @@ pub(crate) async fn check_id(api: &Api, inventory: &Inventory, key: &VersionKey)
     };
     let why = match content_at(api, by_id(key.subject.context(), version.id, false)).await? {
         Some(content) if content == version.content || is_same(&content) => return Ok(None),
-        Some(_) => "answers another schema",
+        Some(_) => "returns another schema",
         None => "is not found",
     };
     Ok(Some(Finding::new("id", &key.subject, format!("id {} of version {} {why}", version.id, key.number))))
@@ -83,7 +83,7 @@ async fn check_guid(api: &Api, key: &VersionKey, version: &StoredVersion) -> Res
     let why = match content_at(api, calls::schema_by_guid(guid)).await? {
         _ if version.content.guid().as_ref() != Ok(guid) => "is not the hash of its content",
         Some(content) if content.schema == version.content.schema => return Ok(None),
-        Some(_) => "answers another schema",
+        Some(_) => "returns another schema",
         None => "is not found",
     };
     Ok(Some(Finding::new("guid", &key.subject, format!("guid {guid} of version {} {why}", key.number))))

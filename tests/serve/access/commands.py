@@ -130,7 +130,7 @@ def addresses_and_credentials():
             ("a key in place of its file", trusting, "names no file", {"REGISTRAR_API_KEY_FILE": key}),
             ("a password in the URL", ["keys", "list"], "user or password", {"SCHEMA_REGISTRY_URL": "https://a:%s@b" % key}),
             ("a key in place of its id", ["keys", "revoke", key, "--url", server.url], "16 digits", {}),
-            ("a mistyped folder", ["keys", "list", "--data", "date"], "no folder", {}),
+            ("a mistyped folder", ["keys", "list", "--data", "date"], "not a folder", {}),
         ):
             check_refused(what, args, reason, env, key[-64:])
 

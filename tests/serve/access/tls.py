@@ -117,7 +117,7 @@ def unusable_files():
     for what, key, reason in (
         ("a key that others can read", "server.key", "chmod 600 server.key"),
         ("the key of another certificate", "ca.key", "cannot use ca.key with server.pem"),
-        ("a certificate as the key", "server.pem", "no PEM file of a private key"),
+        ("a certificate as the key", "server.pem", "not a PEM file of a private key"),
         ("the key in place of its file", pem, "name of a file"),
     ):
         check_refused(what, ["serve", *MEMORY, "--tls-cert", "server.pem"], reason, {"REGISTRAR_TLS_KEY": key}, pem.splitlines()[2])

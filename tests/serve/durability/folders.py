@@ -86,7 +86,7 @@ def read_only_old_folder():
         for path in [*data.iterdir(), data]:
             path.chmod(0o555)
         ended = unprivileged(work, "serve", *ANY, "--data", data)
-        checks.true(ended.returncode == 1 and "once with the right to write" in ended.stderr,
+        checks.true(ended.returncode == 1 and "once with write permission" in ended.stderr,
                     "a read-only start says what to do", ended.stderr)
         data.chmod(0o755)
 

@@ -107,7 +107,7 @@ impl Cursor<'_> {
 
     fn header(&mut self) -> Result<Header, Failure> {
         if self.take(MAGIC.len())? != MAGIC {
-            return Err(unfit("this is no Avro container file; see --format"));
+            return Err(unfit("this is not an Avro container file; see --format"));
         }
         let (mut entries, mut seen) = (HashMap::new(), 0);
         while let (count @ 1.., has_length) = self.size()? {

@@ -49,7 +49,7 @@ fn parts(text: &[u8], format: WrittenAs, has_keys: bool) -> Result<[Option<Vec<u
         return Ok([None, word(text)?]);
     }
     let blank = text.iter().position(|byte| matches!(byte, b' ' | b'\t'));
-    let (key, value) = text.split_at(blank.ok_or("with --keys a line has the key, a blank and the value")?);
+    let (key, value) = text.split_at(blank.ok_or("with --keys a line has the key, a space and the value")?);
     Ok([word(key)?, word(value)?])
 }
 

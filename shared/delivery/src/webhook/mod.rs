@@ -223,7 +223,7 @@ impl Webhook {
             return Ok(());
         }
         let hint = if status.is_redirection() { "; redirects are not followed" } else { "" };
-        Err(Refused { reason: format!("the receiver answers {status}{hint}"), is_gone: status == StatusCode::GONE })
+        Err(Refused { reason: format!("the receiver returned {status}{hint}"), is_gone: status == StatusCode::GONE })
     }
 }
 

@@ -76,7 +76,7 @@ pub(crate) fn refusal(failure: Failure, route: Option<&Route>, legacy_conflict_c
         }
         Failure::TooManyRequests(limit) => {
             let message = format!(
-                "Other requests hold nearly all of the {limit} bytes for bodies and answers; try again \
+                "Other requests hold nearly all of the {limit} bytes for bodies and responses; try again \
                  (REGISTRAR_MAX_BYTES_IN_FLIGHT)"
             );
             Refusal::new(Code::TooManyRequests, message)

@@ -237,7 +237,7 @@ impl Gate {
         } else if let Err(error) =
             store.for_request(&Deadline::new(TimeLimit::Within(SECOND))).note_key_use(key, day).await
         {
-            tracing::warn!(%error, key_id = %key, "the use of a key was not noted");
+            tracing::warn!(%error, key_id = %key, "the use of a key was not recorded");
             return;
         }
         self.next_notes.insert(key, (day + 1) * DAY_MILLIS, 0);

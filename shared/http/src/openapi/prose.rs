@@ -2,12 +2,12 @@
 
 /// The description of the whole document.
 pub(super) const ABOUT: &str = "\
-A schema registry for Avro, JSON Schema and Protobuf that answers as Confluent Schema Registry 8.5 does.
+A schema registry for Avro, JSON Schema and Protobuf that is compatible with Confluent Schema Registry 8.5.
 
 Bodies are JSON in UTF-8. Requests are read as any of the three media types, as `application/octet-stream`, or without a \
 type; responses have the type that `Accept` asks for, or the versioned one if it leaves the choice. Members and query \
 parameters that are not described here are ignored. `null` is the same as a missing member unless a description says otherwise. Every \
-path with GET answers HEAD, and every path answers OPTIONS. Long answers are compressed for clients that accept gzip.
+path with GET supports HEAD, and every path supports OPTIONS. Long responses are compressed for clients that accept gzip.
 
 Each path can follow `/contexts/{context}`: then its subjects are those of that context.
 

@@ -37,7 +37,7 @@ impl AllowedOrigins {
         if text == "*" {
             return Ok(Self::All);
         }
-        let valid = |text: &str| normalized(text).ok_or_else(|| format!("{text:?} is no origin"));
+        let valid = |text: &str| normalized(text).ok_or_else(|| format!("{text:?} is not an origin"));
         text.split(',').map(|text| valid(text.trim())).collect::<Result<_, _>>().map(Self::Only)
     }
 
@@ -150,12 +150,12 @@ mod tests {
             ("https://a.example", only(&["https://a.example"])),
             ("https://A.example:443, http://localhost:3000", only(&["https://a.example", "http://localhost:3000"])),
             ("chrome-extension://abc", only(&["chrome-extension://abc"])),
-            ("https://a.example/", Err("\"https://a.example/\" is no origin".to_owned())),
-            ("https://*.example", Err("\"https://*.example\" is no origin".to_owned())),
-            ("https://a.example,*", Err("\"*\" is no origin".to_owned())),
-            ("https://a.example,", Err("\"\" is no origin".to_owned())),
-            ("null", Err("\"null\" is no origin".to_owned())),
-            ("a.example", Err("\"a.example\" is no origin".to_owned())),
+            ("https://a.example/", Err("\"https://a.example/\" is not an origin".to_owned())),
+            ("https://*.example", Err("\"https://*.example\" is not an origin".to_owned())),
+            ("https://a.example,*", Err("\"*\" is not an origin".to_owned())),
+            ("https://a.example,", Err("\"\" is not an origin".to_owned())),
+            ("null", Err("\"null\" is not an origin".to_owned())),
+            ("a.example", Err("\"a.example\" is not an origin".to_owned())),
         ] {
             assert_eq!(AllowedOrigins::parse(text), expected, "{text}");
         }

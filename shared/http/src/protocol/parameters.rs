@@ -33,7 +33,7 @@ pub(crate) static OFFSET: Parameter =
     integer("offset", 0, "How many items at the beginning of the list to skip; 0 if absent.");
 pub(crate) static CURSOR: Parameter = text(
     "cursor",
-    "Where the list goes on, from the `Link` header of the page before. Unlike an offset, it costs nothing. Only in registrar.",
+    "Where the list continues, from the `Link` header of the previous page. Unlike an offset, it costs nothing. Only in registrar.",
 );
 pub(crate) static LIMIT: Parameter = integer(
     "limit",
@@ -57,7 +57,7 @@ pub(crate) static FORCE_REGISTER: Parameter =
     flag("force", "Whether the schema is stored without a compatibility check.");
 pub(crate) static STORED: Parameter = flag(
     "stored",
-    "Whether only what is set exactly here is answered, without defaults; if nothing is, that is an error at every level. It \
+    "Whether to return only what is set in exactly this scope, without defaults. If nothing is set, the request fails, in every scope. It \
      wins over `defaultToGlobal`. Only in registrar.",
 );
 pub(crate) static DEFAULT_TO_GLOBAL: Parameter = flag(

@@ -8,6 +8,6 @@ pub(crate) fn random<const N: usize>() -> Result<[u8; N], Failure> {
     let mut bytes = [0; N];
     SystemRandom::new()
         .fill(&mut bytes)
-        .map_err(|_| Failure::Internal("the system gives no random bytes".to_owned()))?;
+        .map_err(|_| Failure::Internal("the system's random number generator failed".to_owned()))?;
     Ok(bytes)
 }

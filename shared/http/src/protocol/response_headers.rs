@@ -85,12 +85,12 @@ impl ConfiguredHeader {
         };
         let (name, value) = header.split_once(':').ok_or("there is no colon after the name of the header")?;
         let (name, value) = (name.trim(), value.trim());
-        let header = HeaderName::try_from(name).map_err(|_| format!("{name:?} is no name of a header"))?;
+        let header = HeaderName::try_from(name).map_err(|_| format!("{name:?} is not a header name"))?;
         if OF_TRANSPORT.contains(&header) {
             return Err(format!("only the server itself can set {name}"));
         }
         let value = if is_date {
-            let offset = value.parse().map_err(|_| format!("{value:?} is no number of milliseconds"))?;
+            let offset = value.parse().map_err(|_| format!("{value:?} is not a number of milliseconds"))?;
             ConfiguredValue::Date(offset)
         } else {
             let text = HeaderValue::from_str(value).ok().filter(|text| !text.is_empty() && text.to_str().is_ok());
@@ -176,10 +176,10 @@ mod tests {
             ("set A: 1,, set B: 2", "item 2, \"\": not ACTION NAME: VALUE"),
             ("set", "item 1, \"set\": not ACTION NAME: VALUE"),
             ("set A", "item 1, \"set A\": there is no colon after the name of the header"),
-            ("set A B: 1", "item 1, \"set A B: 1\": \"A B\" is no name of a header"),
+            ("set A B: 1", "item 1, \"set A B: 1\": \"A B\" is not a header name"),
             ("set A:", "item 1, \"set A:\": the value is empty, or has characters other than those of ASCII"),
             ("set A: é", "item 1, \"set A: é\": the value is empty, or has characters other than those of ASCII"),
-            ("setDate A: now", "item 1, \"setDate A: now\": \"now\" is no number of milliseconds"),
+            ("setDate A: now", "item 1, \"setDate A: now\": \"now\" is not a number of milliseconds"),
             (
                 "set Content-Length: 1",
                 "item 1, \"set Content-Length: 1\": only the server itself can set Content-Length",

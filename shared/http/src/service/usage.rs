@@ -76,7 +76,7 @@ impl HttpService {
     pub async fn store_fetches(&self) {
         let Some(notes) = self.shared.fetches.as_ref().filter(|_| self.stores_fetches()) else { return };
         if let Err(error) = self.write_pending(notes).await {
-            tracing::warn!(%error, "fetches were not noted; the next attempt repeats them");
+            tracing::warn!(%error, "fetches were not recorded; the next attempt repeats them");
         }
     }
 

@@ -38,7 +38,7 @@ struct Passwords {
 impl Logins {
     pub(super) fn new() -> Result<Self, String> {
         let key = hmac::Key::generate(hmac::HMAC_SHA256, &SystemRandom::new())
-            .map_err(|_| "the system gives no random bytes")?;
+            .map_err(|_| "the system's random number generator failed")?;
         Ok(Self { key, pairs: Mutex::default() })
     }
 

@@ -42,7 +42,7 @@ impl ClaimRules {
             claims
                 .get(name)
                 .map_or(Some(0.0), Value::as_f64)
-                .ok_or(Refused::Invalid("a time in the token is no number"))
+                .ok_or(Refused::Invalid("a time in the token is not a number"))
         };
         let end = claims["exp"].as_f64().ok_or(Refused::Invalid("the token has no expiry"))?;
         let skew = f64::from(self.skew_seconds);

@@ -31,7 +31,7 @@ async fn get(url: Uri, roots: Option<RootCertStore>) -> Result<Vec<u8>, String> 
         Err(NoResponse { cause: Cause::TooLong(status), .. }) if status != StatusCode::OK => status,
         Err(failure) => return Err(reason(failure, "a key set")),
     };
-    Err(format!("jwksUrl answers {status}"))
+    Err(format!("jwksUrl returned {status}"))
 }
 
 /// Sends a request. The caller limits its time. Requests are rare, so each has a client of its own.

@@ -8,7 +8,7 @@ use serde_json::Value;
 /// Returns the public keys for signatures, which may be none. Other keys are skipped (§5), and so are secrets: a set is public.
 pub(super) fn parse(json: &[u8], only: Option<Algorithm>) -> Result<KeySet, String> {
     let set: Value = serde_json::from_slice(json).unwrap_or_default();
-    let keys = set["keys"].as_array().ok_or("the key set is no JSON object with a list 'keys'")?;
+    let keys = set["keys"].as_array().ok_or("the key set is not a JSON object with a list 'keys'")?;
     Ok(of_algorithm(keys.iter().filter_map(key), only))
 }
 

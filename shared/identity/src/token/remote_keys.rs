@@ -78,7 +78,7 @@ impl RemoteKeys {
     async fn refresh(&self, now: SystemTime) {
         lock(&self.history).attempted = Some(now);
         let body = tokio::time::timeout(TIMEOUT, (self.fetch)(self.url.clone())).await;
-        let body = body.unwrap_or_else(|_| Err(format!("jwksUrl gives no answer in {TIMEOUT:?}")));
+        let body = body.unwrap_or_else(|_| Err(format!("jwksUrl did not respond within {TIMEOUT:?}")));
         match body.and_then(|body| jwks::parse(&body, self.algorithm)) {
             Ok(keys) => lock(&self.history).good = Some((keys, now)),
             Err(cause) => {

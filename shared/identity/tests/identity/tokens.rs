@@ -59,7 +59,7 @@ fn issuer_audience_subject_and_expiry_are_required() {
         ("aud", json!([null, "", [], "registry2", "other registry", [["registry"]]]), "audience"),
         ("sub", json!([null, "", 7, "a\nb", "x".repeat(512)]), "subject"),
         ("exp", json!([null, "9999999999", -60]), "expir"),
-        ("nbf", json!(["0"]), "no number"),
+        ("nbf", json!(["0"]), "not a number"),
         ("iat", json!([61]), "not valid yet"),
     ] {
         for value in values.as_array().unwrap() {

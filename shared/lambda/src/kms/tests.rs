@@ -110,7 +110,7 @@ async fn whom_it_cannot_reach_is_said() {
     let nobody = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let endpoint = format!("http://{nobody}");
     let Err(AwsError::Passing(why)) = decrypt(&kms(&endpoint), "QQ==").await else { panic!("an answer") };
-    assert!(why.starts_with(&format!("no answer from {endpoint}: ")) && why.contains("refused"), "{why}");
+    assert!(why.starts_with(&format!("no response from {endpoint}: ")) && why.contains("refused"), "{why}");
 }
 
 #[tokio::test]

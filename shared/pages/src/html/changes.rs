@@ -53,7 +53,7 @@ pub(crate) fn by_field(page: &Page<'_>, FirstChanges { changes, count }: &FirstC
                 "Changes by field",
                 ["Field", "Change", "Before", "After"],
                 (*count, changes.iter().map(row)),
-                "The command registrar diff lists all.",
+                "The command registrar diff lists all changes.",
             )
         }) }
     }
@@ -66,7 +66,7 @@ pub(crate) fn obstacles(page: &Page<'_>, subject: &Subject, found: &[&Obstacles]
         ul.findings { (shown) }
         (shown.note("obstacles", "The command registrar check lists more."))
         @if found.iter().any(|all| all.may_be_more) {
-            p.muted { "There may be more obstacles than these." }
+            p.muted { "There may be more incompatibilities than these." }
         }
     }
 }

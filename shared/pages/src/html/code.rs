@@ -72,7 +72,7 @@ pub(crate) fn long(page: &Page<'_>, label: &str, text: &str) -> Markup {
     let start = page.room.take_start(text);
     html! {
         @if start.len() == text.len() { (plain(label, text)) } @else {
-            p.notice { "This page has room for only the start of the text. The API has all of it." }
+            p.notice { "This page shows only the start of the text. Use the API for the full text." }
             div.code {
                 pre {
                     code { (start) "…" }

@@ -20,7 +20,7 @@ pub(crate) fn of(page: &Page<'_>, outline: &Outline, metadata: Option<&Value>) -
     let rows = field_tree(outline, &tags).map_err(PageError::unfit)?;
     let shown = Fitting::of(page, rows.len(), rows.iter().enumerate().map(|(at, one)| row(page, at, one)));
     Ok(html! {
-        (shown.note("types and fields", "The text of the schema has all."))
+        (shown.note("types and fields", "The schema text shows everything."))
         ul.tree aria-label="Types and fields" { (shown) }
     })
 }

@@ -9,9 +9,9 @@ use maud::{Markup, html};
 use registrar_model::{Level, Subject};
 
 const SKIPS: [(Skip, &str); 3] = [
-    (Skip::Deleted, "Not compared, as soft-deleted: "),
-    (Skip::Disabled, "Not compared, as disabled: "),
-    (Skip::OtherGroup, "Not compared, as of another compatibility group: "),
+    (Skip::Deleted, "Not compared (soft-deleted): "),
+    (Skip::Disabled, "Not compared (disabled): "),
+    (Skip::OtherGroup, "Not compared (another compatibility group): "),
 ];
 /// Most versions that are named for one reason. The others are counted.
 const MOST_NAMED: usize = 5;
@@ -68,7 +68,7 @@ pub(crate) fn messages(page: &Page<'_>, texts: &[String]) -> Markup {
     let shown = Fitting::of(page, texts.len(), texts.iter().take(MOST_MESSAGES).map(paragraph));
     html! {
         (shown)
-        (shown.note("messages", "The API has all."))
+        (shown.note("messages", "Use the API for the full list."))
     }
 }
 

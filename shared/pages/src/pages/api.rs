@@ -41,10 +41,10 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let by_path = entries(&document["paths"]).flat_map(|(path, calls)| entries(calls).map(move |call| (path, call)));
     let operations: Vec<_> =
         by_path.map(|(path, (method, about))| Operation { method: method.to_uppercase(), path, about }).collect();
-    let unknown = || PageError::new(StatusCode::NOT_FOUND, "The API has no such call, type or error code.");
+    let unknown = || PageError::new(StatusCode::NOT_FOUND, "The API has no such operation, type or error code.");
     let back = html! {
         p {
-            a href=(page.to_here(PageName::Api)) { "All calls" }
+            a href=(page.to_here(PageName::Api)) { "All operations" }
         }
     };
     if let Some(id) = page.fields.given("operation") {
@@ -86,7 +86,7 @@ fn index(page: &Page<'_>, document: &Value, operations: &[Operation<'_>]) -> Mar
     html! {
         (prose(text(&document["info"], "description")))
         (command::curl(page, "GET", &Address::new("/openapi.json"), None))
-        nav.actions aria-label="Groups of calls" {
+        nav.actions aria-label="Groups of operations" {
             @for group in &groups {
                 a.button.quiet href={ "#" (anchor(group)) } { (group) }
             }
@@ -119,7 +119,7 @@ fn calls<'a>(page: &Page<'_>, label: &str, operations: impl Iterator<Item = &'a 
         ]
     };
     html! {
-        div.halves { (table(label, ["Call", "Request"], operations.map(row))) }
+        div.halves { (table(label, ["Operation", "Request"], operations.map(row))) }
     }
 }
 
@@ -163,7 +163,7 @@ fn call(page: &Page<'_>, document: &Value, operation: &Operation<'_>) -> Markup 
         (prose(text(about, "description")))
         @if let Some(action) = about["x-action"].as_str() {
             p {
-                "It needs the right "
+                "It needs the permission "
                 code { (action) }
                 "."
             }
@@ -213,13 +213,13 @@ fn error(page: &Page<'_>, document: &Value, operations: &[Operation<'_>], code: 
     Some(html! {
         (prose(&meaning))
         h2 {
-            "Calls that can answer "
+            "Operations that can return "
             a href=(page.to_here(PageName::Api).with("error", code)) { (code) }
         }
         ({
             calls(
                 page,
-                "Calls with this error",
+                "Operations with this error",
                 operations.iter().filter(|one| answer(one).is_some()),
             )
         })

@@ -51,11 +51,11 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                         "Events",
                         ["Time", "Who", "What", "Where", "Detail"],
                         (items.len(), items.iter().map(|event| row(page, event))),
-                        "The time in the last row leads to the others.",
+                        "Follow the time in the last row to see the other events.",
                     )
                 })
             } @else if next.is_some() {
-                p.notice { "There is no such event in this part of the trail. The next page goes on." }
+                p.notice { "There is no such event in this part of the trail. Continue on the next page." }
             } @else {
                 ({
                     command::empty(

@@ -123,7 +123,7 @@ fn steps(page: &Page<'_>, validation: &Validation) -> Vec<[Markup; 3]> {
     let rules = Fitting::of(page, violations.len(), violations.iter().map(violation));
     let rules = html! {
         (rules)
-        (rules.note("violations", "The API has all."))
+        (rules.note("violations", "Use the API for the full list."))
     };
     // The errors of the rules come first.
     let messages = validation.errors.get(violations.iter().filter(|one| one.level == "ERROR").count()..);

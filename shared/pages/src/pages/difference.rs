@@ -30,7 +30,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let new: u32 = page.fields.number("new")?.or(all.last().copied()).unwrap_or_default();
     let Some(old) = page.fields.number("old")?.or(all.iter().copied().rfind(|other| *other < new)) else {
         let next = html! {
-            "A difference needs two. "
+            "A comparison needs two versions. "
             a href=(page.to(PageName::Check).with("subject", subject).with("from", new)) { "Check a change" }
             ", or register its TEXT:"
         };
@@ -57,7 +57,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                 button { "Compare" }
             }
             @if all.len() > OFFERED + 1 {
-                p.muted { "Each choice has only the versions near the chosen one. The address can name any." }
+                p.muted { "The menus list only nearby versions. To compare any other version, edit the URL." }
             }
             p {
                 "From "
@@ -161,7 +161,7 @@ async fn by_level(page: &Page<'_>, question: Question<'_>) -> Result<Markup, Pag
         p.muted {
             "Each says whether the new version could follow the old one. "
             "A transitive level also compares the live versions below the old one. "
-            "Content rules are applied only by the page Check."
+            "Content rules are applied only on the Check page."
         }
     })
 }

@@ -48,7 +48,7 @@ pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, P
         @if !drafts.is_empty() {
             h2 { "Drafts" }
             (shown)
-            (shown.note("drafts", "The API has all."))
+            (shown.note("drafts", "Use the API for the full list."))
         }
     })
 }

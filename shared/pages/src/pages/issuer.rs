@@ -50,7 +50,7 @@ pub(crate) async fn callback(page: &Page<'_>) -> Answer {
 }
 
 fn refusal(refused: Refused) -> PageError {
-    const OUTAGE: &str = "The issuer cannot be asked now.";
+    const OUTAGE: &str = "The issuer cannot be reached now.";
     match refused {
         Refused::Invalid(why) => {
             tracing::info!(why, "a sign-in failed");

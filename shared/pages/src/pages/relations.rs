@@ -172,7 +172,7 @@ fn target_row(page: &Page<'_>, target: &Target, all: &[Target]) -> [Markup; 3] {
 fn referrer_row(page: &Page<'_>, referrer: &Referrer) -> [Markup; 2] {
     let Some(context) = &referrer.context else {
         let why = html! {
-            span.muted { "It is of another context. Choose that context to look it up." }
+            span.muted { "It belongs to another context. Choose that context to look it up." }
         };
         return [links::id(page, &ContextName::default_context(), referrer.id), why];
     };

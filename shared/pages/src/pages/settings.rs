@@ -108,8 +108,8 @@ fn form(page: &Page<'_>, scope: &Subject, shown: &ShownSetting, is_repeated: boo
             (hidden("scope", scope))
             (shown.field())
             p.muted {
-                "The nearest configuration counts as a whole. "
-                "If it sets no level, the server's default holds, not the level above. "
+                "The nearest configuration applies as a whole. "
+                "If it sets no compatibility level, the server's default applies, not the inherited level. "
                 "With nothing set, this level has no configuration."
             }
             div.fields {
@@ -168,7 +168,7 @@ async fn content_rules(page: &Page<'_>) -> Result<Markup, PageError> {
     if rules.is_empty() {
         let presets = command::curl(page, "GET", &Address::new("/config/validation/presets"), None);
         let next = html! {
-            "A rule refuses schemas by their content, or warns. This lists the ready ones:"
+            "A rule refuses schemas by their content, or warns. This lists the presets:"
         };
         return Ok(command::empty("There are no content rules.", &next, &presets));
     }
@@ -194,6 +194,6 @@ async fn content_rules(page: &Page<'_>) -> Result<Markup, PageError> {
         "Content rules",
         ["Name", "Level", "Rule"],
         (rules.len(), rules.iter().map(row)),
-        "The API has all.",
+        "Use the API for the full list.",
     ))
 }

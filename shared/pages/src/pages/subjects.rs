@@ -111,7 +111,7 @@ async fn results(page: &Page<'_>) -> Result<Markup, PageError> {
                 )
             })
         } @else if next.is_some() {
-            p.notice { "Nothing was found in this part of the registry. The next page goes on." }
+            p.notice { "Nothing was found in this part of the registry. Continue on the next page." }
         } @else { (nothing(page, &first)) }
         (cursor_pager(page, first, next))
     })

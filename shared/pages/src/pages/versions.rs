@@ -61,7 +61,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                     )
                 })
             } @else if next.is_some() {
-                p.notice { "There is no such version in this part of the registry. The next page goes on." }
+                p.notice { "There is no such version in this part of the registry. Continue on the next page." }
             } @else {
                 ({
                     command::empty(

@@ -31,7 +31,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
         @if webhooks.is_empty() {
             (command::empty("There are no webhooks.", &next, &command::curl(page, "GET", &Address::new(ROUTE), None)))
         } @else {
-            (long_table(page, "Webhooks", headings, rows, "The API has all."))
+            (long_table(page, "Webhooks", headings, rows, "Use the API for the full list."))
         }
     };
     Ok(page.show("Webhooks", &content))
@@ -86,7 +86,7 @@ async fn dead_letters(page: &Page<'_>, name: &str) -> Answer {
             p.notice { "This webhook has no dead letters." }
         } @else {
             div.actions { (resend_button(page, name)) }
-            (long_table(page, "Dead letters", ["Failed", "What", "Where", "Reason"], rows, "The API has all."))
+            (long_table(page, "Dead letters", ["Failed", "What", "Where", "Reason"], rows, "Use the API for the full list."))
         }
         (cursor_pager(page, page.to_here(PageName::Webhooks).with("name", name), next))
     };

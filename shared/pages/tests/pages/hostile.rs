@@ -124,7 +124,7 @@ async fn a_short_input_makes_no_long_page(table: TestTable) {
     for (subject, body, expected) in [
         ("a", json!({"schema": record("R"), "metadata": {"tags": {"**": [long]}}}), "more than 5000 tags"),
         ("b", json!({"schema": record("R"), "metadata": {"tags": {"**": many}}}), "more than 5000 tags"),
-        ("c", json!({"schema": record(&long)}), "too long in all"),
+        ("c", json!({"schema": record(&long)}), "too long in total"),
     ] {
         site.done(&format!("POST /subjects/{subject}/versions"), body).await;
         let page = browser.get(&format!("version?subject={subject}")).await.into_body();

@@ -87,8 +87,8 @@ async fn fill(site: &Site, subject: &str, history: &[&str]) {
     }
 }
 
-const OTHER_GROUP: &str = "Not compared, as of another compatibility group: version";
-const DISABLED: &str = "Not compared, as disabled: version";
+const OTHER_GROUP: &str = "Not compared (another compatibility group): version";
+const DISABLED: &str = "Not compared (disabled): version";
 
 /// A compatibility group, `validateFields`, versions for [`version_of`], and words of the page.
 type History = (Option<&'static str>, Option<bool>, &'static [&'static str], &'static str);
@@ -104,7 +104,7 @@ const HISTORIES: [History; 17] = [
     (None, None, &["string g=1", "int g=2"], "cannot read data of version 1"),
     (None, None, &["int", "string disable", "long"], DISABLED),
     (None, None, &["string disable", "long"], DISABLED),
-    (None, None, &["int", "string delete", "long"], "Not compared, as soft-deleted: version 2"),
+    (None, None, &["int", "string delete", "long"], "Not compared (soft-deleted): version 2"),
     (None, Some(true), &["int reserved=x", "long"], "reserved field x removed"),
     (None, Some(true), &["int", "long reserved=f"], "conflicts with the reserved field f"),
     (None, Some(true), &["int disable", "long reserved=f"], "conflicts with the reserved field f"),

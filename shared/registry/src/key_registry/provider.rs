@@ -96,7 +96,7 @@ impl UsableKek<'_> {
     async fn call<'a, T>(&self, call: impl Fn() -> KmsCall<'a, T>) -> Result<T, KmsError> {
         let mut budget = self.registry.store.retry_budget();
         loop {
-            let waited = match budget.within("no answer of the KMS", call()).await {
+            let waited = match budget.within("no response from the KMS", call()).await {
                 Ok(Err(KmsError::Passing(why))) => budget.transient(&why).await,
                 Ok(answer) => return answer,
                 Err(spent) => Err(spent),

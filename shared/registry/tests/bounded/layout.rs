@@ -53,7 +53,7 @@ async fn no_plan_commits_after_an_upgrade(table: TestTable) {
             items
         };
         let (answer, upgraded) = tokio::join!(Box::pin(every_plan(&old)), upgrade);
-        assert!(format!("{answer:?}").contains("the data have layout 4"), "transaction {n}: {answer:?}");
+        assert!(format!("{answer:?}").contains("the data has layout 4"), "transaction {n}: {answer:?}");
         assert_eq!(at.audit.items().await, upgraded, "transaction {n}");
     }
 }

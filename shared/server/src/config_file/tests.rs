@@ -71,11 +71,11 @@ fn an_invisible_character_is_named() {
 fn a_key_that_serve_does_not_read_gets_a_warning() {
     let text = "gzpi = 'hunter2'\nmode.mutability = false\nfronts = 'a'\n[tls]\ncert = 'c'\n[server]\nlisten = 'a:1'";
     let expected = [
-        "line 1: gzpi is no setting and is ignored; the nearest one is gzip",
-        "line 2: mode.mutability is no setting and is ignored; the nearest one is mode_mutability",
+        "line 1: gzpi is not a setting and is ignored; the nearest one is gzip",
+        "line 2: mode.mutability is not a setting and is ignored; the nearest one is mode_mutability",
         "line 3: fronts is ignored, because only the Lambda functions read it",
-        "line 5: tls.cert is no setting and is ignored; the nearest one is tls_cert",
-        "line 7: server.listen is no setting and is ignored; the nearest one is listen",
+        "line 5: tls.cert is not a setting and is ignored; the nearest one is tls_cert",
+        "line 7: server.listen is not a setting and is ignored; the nearest one is listen",
     ];
     assert_eq!(parse(text.as_bytes()).unwrap().1, expected.map(|warning| format!("etc/r.toml, {warning}")));
 }

@@ -88,7 +88,7 @@ impl ConfluentSettings {
         if refusals.is_empty() {
             return Ok(settings);
         }
-        Err(format!("serve cannot follow these settings of security; replace them:{}", refusals.concat()))
+        Err(format!("serve does not support these security settings; replace them:{}", refusals.concat()))
     }
 
     /// Returns host and port: `own`, or else those of the listener. An HTTPS listener needs TLS in both cases.

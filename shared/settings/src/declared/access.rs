@@ -9,8 +9,8 @@ const ADDRESSES: Text = Text::list("addresses or ranges such as 10.0.0.0/24, wit
 settings! {
     title: "Access and audit", readers: Servers;
 
-    /// This says who is let in: `keys`, `report-only` or `anonymous`, and in a function also `iam` or `authorizer`. The default is
-    /// `keys`, but `serve` on loopback is `anonymous` until its data has had a key or a setting names rights.
+    /// This is the authentication mode: `keys`, `report-only` or `anonymous`, and in a function also `iam` or `authorizer`. The default is
+    /// `keys`, but `serve` on loopback is `anonymous` until an API key has been created or a setting configures permissions.
     REGISTRAR_ACCESS: Text = Text::of("keys, iam, authorizer, report-only or anonymous"), flag("MODE");
 
     /// A request without credentials may read.
@@ -33,7 +33,7 @@ settings! {
     /// Proxies at these addresses may name the principal in `X-Forwarded-User`.
     REGISTRAR_PROXIES: Text = ADDRESSES, read_by(Serve);
 
-    /// Proxies at these addresses may name only the address of their client, in `X-Forwarded-For`.
+    /// Proxies at these addresses are trusted for the client address in `X-Forwarded-For`, but may not name a principal.
     REGISTRAR_FORWARDERS: Text = ADDRESSES, read_by(Serve);
 
     /// Principals and groups have these roles, besides those from keys, tokens and `PUT /x/policy`.
@@ -45,7 +45,7 @@ settings! {
     /// The custom policies in this file apply besides those of `PUT /x/policy`.
     REGISTRAR_POLICY_FILE: Text = Text::new(Form::Path, "a file with Cedar policies");
 
-    /// Reading a schema by its id or guid needs a right on this resource: the context, or a subject that uses the schema.
+    /// Reading a schema by its id or guid needs a permission on this resource: the context, or a subject that uses the schema.
     REGISTRAR_IDS_BY: Choice = Choice { default: "context", words: &["context", "subject"] };
 
     /// Keys and policies are cached for this many seconds, which saves two read units for each request. A revocation takes effect
@@ -61,7 +61,7 @@ settings! {
     /// This file gets a copy of every audit event, as a line of JSON.
     REGISTRAR_AUDIT_FILE: Text = Text::FILE, flag("FILE"), read_by(Serve);
 
-    /// An audit event is copied to the file or the log group once it is this many seconds old. Keep it above the longest time of a
+    /// An audit event is copied to the file or the log group once it is this many seconds old. Keep it above the duration of the longest
     /// request.
     REGISTRAR_AUDIT_COPY_DELAY_SECONDS: Number<u64> = Number { default: 60, least: 0, most: Some(3_600) };
 }

@@ -16,18 +16,18 @@ settings! {
     /// Each change names this as its `source`. Set it to the public URL of the registry.
     REGISTRAR_CHANGES_SOURCE: TextOr = Text::of("a URI").or("registrar");
 
-    /// These receivers get the changes, each with its URL, secrets and filter.
+    /// These webhooks receive the changes. Each has a URL, secrets and a filter.
     REGISTRAR_WEBHOOKS: Text = Text::new(Form::Json, "a JSON list of webhooks"), secret(), read_by(Serve);
 
     /// This file holds the webhooks, in place of `REGISTRAR_WEBHOOKS`.
     REGISTRAR_WEBHOOKS_FILE: Text = Text::new(Form::Path, "a file with a JSON list of webhooks"), read_by(Serve);
 
-    /// This secret of Secrets Manager holds the webhooks of the function on the table's stream.
+    /// This Secrets Manager secret holds the webhooks of the function on the table's stream.
     REGISTRAR_WEBHOOKS_ARN: Text = Text::of("the ARN of a secret"), read_by(Functions);
 
-    /// The function on the table's stream puts each change on this bus of EventBridge.
+    /// The function on the table's stream puts each change on this EventBridge bus.
     REGISTRAR_EVENT_BUS: Text = Text::of("the name or ARN of an event bus"), read_by(Functions);
 
-    /// EventBridge is reached at this endpoint, in place of that of the region.
+    /// This overrides the endpoint of EventBridge.
     REGISTRAR_EVENTS_ENDPOINT: Text = Text::URL, read_by(Functions);
 }

@@ -66,15 +66,15 @@ settings! {
     /// Commands trust the CA certificates in this PEM file, in place of those of the system.
     REGISTRAR_CA_FILE: Text = Text::FILE;
 
-    /// Commands show the client certificate in this PEM file.
+    /// Commands present the client certificate in this PEM file.
     REGISTRAR_CLIENT_CERT_FILE: Text = Text::FILE;
 
     /// This PEM file holds the private key of the client certificate.
     REGISTRAR_CLIENT_KEY_FILE: Text = Text::FILE;
 
-    /// One attempt of a call may take this many seconds.
+    /// One attempt of a request may take this many seconds.
     REGISTRAR_CLIENT_TIMEOUT: Number<u32> = Number { default: 60, least: 1, most: None };
 
-    /// After a transient failure, a command makes this many further rounds over the addresses.
+    /// After a transient failure, a command retries all addresses this many times.
     REGISTRAR_CLIENT_RETRIES: Number<u16> = Number { default: 3, least: 0, most: None };
 }

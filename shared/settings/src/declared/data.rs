@@ -16,13 +16,13 @@ settings! {
     /// The data is in this DynamoDB table, which is reached with the usual AWS credentials.
     REGISTRAR_TABLE: Text = Text::of("the name of a table"), flag("NAME");
 
-    /// DynamoDB is reached at this endpoint, in place of that of the region. It counts only with a table.
+    /// This overrides the endpoint of DynamoDB. It applies only to a DynamoDB table.
     REGISTRAR_ENDPOINT: Text = Text::URL, flag("URL");
 
-    /// The table is in this region, in place of that of the AWS configuration. It counts only with a table.
+    /// The table is in this region. It overrides the region of the AWS configuration. It applies only to a DynamoDB table.
     REGISTRAR_REGION: Text = Text::of("an AWS region"), flag("REGION");
 
-    /// The server creates the table if it is missing. It counts only with a table.
+    /// The server creates the table if it is missing. It applies only to a DynamoDB table.
     REGISTRAR_CREATE_TABLE: Boolean = Boolean { default: false }, switch(), read_by(Serve);
 
     /// The table is a replica of one in another region, so this server refuses every write.

@@ -6,7 +6,7 @@ use crate::setting::settings;
 settings! {
     title: "Lambda functions", readers: Functions;
 
-    /// The function accepts events only from these senders.
+    /// The function accepts events only from these event sources.
     REGISTRAR_FRONTS: TextOr =
         Text::list("a list of rest-api, function-url, load-balancer, key-use-log and audit-schedule").or("rest-api");
 
@@ -23,18 +23,18 @@ settings! {
     /// Shared KEKs may use these keys of AWS KMS, and no others.
     REGISTRAR_KEK_KMS_KEY_ARNS: Text = Text::list("ARNs of keys with commas between");
 
-    /// This secret of Secrets Manager signs the sessions of the web UI.
+    /// This Secrets Manager secret signs the sessions of the web UI.
     REGISTRAR_UI_KEY_ARN: Text = Text::of("the ARN of a secret");
 
-    /// The front `audit-schedule` copies audit events to this log group of CloudWatch.
+    /// On each `audit-schedule` event, the function copies audit events to this CloudWatch log group.
     REGISTRAR_AUDIT_LOG_GROUP: Text = Text::of("the name of a log group");
 
-    /// AWS KMS is reached at this endpoint, in place of that of the region.
+    /// This overrides the endpoint of AWS KMS.
     REGISTRAR_KMS_ENDPOINT: Text = Text::URL;
 
-    /// Secrets Manager is reached at this endpoint, in place of that of the region.
+    /// This overrides the endpoint of Secrets Manager.
     REGISTRAR_SECRETS_ENDPOINT: Text = Text::URL;
 
-    /// CloudWatch Logs is reached at this endpoint, in place of that of the region.
+    /// This overrides the endpoint of CloudWatch Logs.
     REGISTRAR_LOGS_ENDPOINT: Text = Text::URL;
 }

@@ -59,7 +59,7 @@ settings! {
     /// This many threads work on long requests: large bodies, large schemas and long checks. Each takes up to 150 MB.
     REGISTRAR_HEAVY_THREADS: Number<usize> = Number { default: 1, least: 1, most: Some(64) }, read_by(Serve);
 
-    /// A request with a text of more bytes than this moves to a thread for long requests.
+    /// A request that handles a text larger than this many bytes moves to a thread for long requests.
     REGISTRAR_LONG_WORK_BYTES: Number<usize> = Number { default: 32_768, least: 0, most: None }, read_by(Serve);
 
     /// A request may wait this many seconds for the table, and as long again after each of its commits.

@@ -21,9 +21,9 @@ settings! {
     /// This PEM file holds the private key of the certificate. Other users must not be able to read it.
     REGISTRAR_TLS_KEY: Text = Text::FILE, flag("FILE"), secret();
 
-    /// A client certificate names a principal if one of the CA certificates in this PEM file has signed it.
+    /// A client certificate authenticates a principal if one of the CA certificates in this PEM file has signed it.
     REGISTRAR_TLS_CLIENT_CA: Text = Text::FILE, flag("FILE");
 
-    /// This says whether a client must show a certificate. It needs `--tls-client-ca`.
+    /// Client certificates are either `optional` or `required`. This setting needs `--tls-client-ca`.
     REGISTRAR_TLS_CLIENT_AUTH: Choice = Choice { default: "required", words: &["optional", "required"] }, flag("WORD");
 }

@@ -87,7 +87,7 @@ settings! {
     /// The sampler `traceidratio` takes this share of the traces.
     OTEL_TRACES_SAMPLER_ARG: TextOr = Text::new(Form::Number, "a number from 0 to 1").or("1");
 
-    /// Spans have this `service.name`. Without it they have that of `OTEL_RESOURCE_ATTRIBUTES`, or else `registrar`.
+    /// Spans have this `service.name`. The default is the name in `OTEL_RESOURCE_ATTRIBUTES`, or else `registrar`.
     OTEL_SERVICE_NAME: Text = Text::ANY;
 
     /// The resource of the spans has these attributes.

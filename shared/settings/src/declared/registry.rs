@@ -19,7 +19,7 @@ settings! {
     /// With `verbose=true`, the messages about an incompatible JSON schema end with one that says what would be accepted.
     REGISTRAR_COMPATIBILITY_ADVICE: Boolean = Boolean { default: false };
 
-    /// Oneofs of Protobuf are compared as in the newest source of Confluent's server, or with `8.1.1` as in its releases up to 8.3.1.
+    /// Protobuf oneofs are compared as in the newest source code of Confluent's server, or with `8.1.1` as in its releases up to 8.3.1.
     REGISTRAR_PROTOBUF_RULES: Choice = Choice { default: "newest", words: &["newest", "8.1.1"] };
 
     /// A Protobuf text may begin with `edition = "2023";` or `"2024"`. Confluent's Java client cannot read such a schema.
@@ -59,13 +59,13 @@ settings! {
     /// The author of a draft may approve it.
     REGISTRAR_SELF_APPROVAL: Boolean = Boolean { default: false };
 
-    /// Rule sets are dropped from requests, as Confluent's open server does.
+    /// Rule sets are dropped from requests, as Confluent's community edition does.
     REGISTRAR_DROP_RULE_SETS: Boolean = Boolean { default: false };
 
     /// The server offers associations of topics with subjects.
     REGISTRAR_ASSOCIATIONS: Boolean = Boolean { default: true }, confluent("associations.enable");
 
-    /// The server writes a search hint with each new version, and answers `GET /search`.
+    /// The server writes a search hint with each new version, and serves `GET /search`.
     REGISTRAR_SEARCH: Boolean = Boolean { default: true };
 
     /// A subject that names no context is also looked for in these contexts. With `.` it is looked for nowhere else.

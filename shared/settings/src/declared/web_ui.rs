@@ -11,7 +11,7 @@ settings! {
     REGISTRAR_UI: Boolean = Boolean { default: true }, read_by(Serve);
 
     /// This is the public address of the web UI. OIDC needs it, and so does a proxy that changes the host or the path. Without it, the
-    /// address of each request counts.
+    /// address is taken from each request.
     REGISTRAR_UI_URL: Text = Text::of("an https address that ends in /ui, or an http address on loopback");
 
     /// The statistics page links to this dashboard for verdicts and latency.

@@ -48,7 +48,7 @@ impl Store {
     /// Reads the epochs and heads of an answer, together with those of other requests.
     pub(super) async fn shared_read(&self, keeper: &Arc<Keeper>, grounds: &Grounds) -> Result<Arc<Seen>, StoreError> {
         let read = self.join_read(keeper, grounds);
-        self.retry_budget().within("no answer of the table", read).await?
+        self.retry_budget().within("no response from the table", read).await?
     }
 
     fn join_read(&self, keeper: &Arc<Keeper>, grounds: &Grounds) -> Shared<Read> {

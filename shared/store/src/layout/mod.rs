@@ -67,7 +67,7 @@ impl Store {
         match self.layout(write_if_absent).await? {
             Layout::Current | Layout::Previous => Ok(()),
             Layout::Outdated => Err(StoreError::Broken(format!(
-                "the data have layout 1, or their upgrade has not ended; this version of registrar reads layouts {PREVIOUS} and {LAYOUT}: \
+                "the data has layout 1, or its upgrade has not ended; this version of registrar reads layouts {PREVIOUS} and {LAYOUT}: \
                  stop all processes of registrar 0.1.0, then run `registrar upgrade`"
             ))),
         }
@@ -151,6 +151,6 @@ pub(crate) fn decode(item: &Item) -> Result<Layout, StoreError> {
 
 fn unknown(found: u64) -> StoreError {
     StoreError::Broken(format!(
-        "the data have layout {found}, this version of registrar reads layouts {PREVIOUS} and {LAYOUT}"
+        "the data has layout {found}, this version of registrar reads layouts {PREVIOUS} and {LAYOUT}"
     ))
 }

@@ -166,7 +166,7 @@ impl Store {
         budget.check("no time is left", left).map_err(|Spent(why)| NoAnswer::Exhausted(why))?;
         let mut is_unknown = false;
         loop {
-            let attempt = budget.cut_off("no answer of the table", pin!(call(state))).await;
+            let attempt = budget.cut_off("no response from the table", pin!(call(state))).await;
             let (outcome, left) = attempt.map_err(|Spent(why)| NoAnswer::Unknown(why))?;
             let why = match outcome {
                 Ok(answer) => return Ok(answer),

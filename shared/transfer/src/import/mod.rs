@@ -115,7 +115,7 @@ impl Import {
         let outcome = Box::pin(copy(&mut session, &options, listen)).await;
         if session.held() > 0 {
             (options.note)(&format!(
-                "up to {} subjects stay in IMPORT ({}); the same command goes on, `import --abandon` gives their modes back",
+                "up to {} subjects stay in IMPORT ({}); run the same command to continue, or `import --abandon` to restore their modes",
                 session.held(),
                 options.state.display()
             ));

@@ -14,9 +14,7 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     chosen.extend(source.entries.keys().map(|key| key.scope.clone()));
     chosen.retain(|scope| !scope.is_context() && only.iter().any(|glob| glob.matches(scope)));
     if let Some(SubjectGlob(glob)) = only.iter().find(|glob| !chosen.iter().any(|subject| glob.matches(subject))) {
-        return Err(format!(
-            "--only {glob} matches no subject of the source; `:*:` in front of it means every context"
-        ));
+        return Err(format!("--only {glob} matches no subject of the source; the prefix `:*:` means every context"));
     }
     let needed = needed_versions(source, &chosen);
     source.versions.retain(|key, _| needed.contains(key));

@@ -77,7 +77,7 @@ pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, S
         add(&mut inventory, line).map_err(|why| format!("line {number}: {why}"))?;
     }
     if trailer.sha256 != checksum(body) || trailer.records != body.lines().skip(1).count() {
-        return Err("the last line does not fit the others: lines were added, removed or moved".to_owned());
+        return Err("the last line does not match the others: lines were added, removed or moved".to_owned());
     }
     match (public_key, trailer.ed25519) {
         (Some(key), Some(signed)) => signature::verify(key, body, &signed)?,

@@ -157,7 +157,7 @@ pub(crate) fn read(root: &Path, ids: FolderIds) -> Result<Inventory, String> {
                 return Err(at(&path)(format!("another folder has the subject {}", shown(&scope))));
             }
         } else if is_schema(&path) {
-            let why = "a schema belongs into the folder of its subject, as in orders-value/v1.avsc";
+            let why = "a schema belongs in the folder of its subject, as in orders-value/v1.avsc";
             return Err(at(&path)(format!("{why}; {OTHER_LAYOUT}")));
         }
     }

@@ -34,5 +34,5 @@ pub(super) fn verify(path: &Path, text: &str, signature: &str) -> Result<(), Str
     if STANDARD.decode(signature).is_ok_and(is_valid) {
         return Ok(());
     }
-    Err(format!("the signature does not fit the key in {}", path.display()))
+    Err(format!("the signature does not match the key in {}", path.display()))
 }

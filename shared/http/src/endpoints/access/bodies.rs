@@ -33,7 +33,7 @@ pub(crate) static ROTATION: Type = Type {
     meaning: "How to rotate a key. Other members are refused.",
     members: &[
         sometimes("graceSeconds", Integer(0), "How long the old secret stays valid; 0 if absent."),
-        sometimes("expiresInSeconds", Integer(1), "The lifetime from now; the key keeps its end if absent."),
+        sometimes("expiresInSeconds", Integer(1), "The lifetime from now; the key keeps its expiry if absent."),
     ],
 };
 

@@ -41,7 +41,7 @@ pub(crate) static FIND: Route = Route::get(
         success: Success::json("The associations.", List(&Named(api::Association::NAME))),
     },
 )
-.details("An absent name and `-` match every name. An addition to Confluent's calls.")
+.details("An absent name and `-` match every name. Only in registrar.")
 .query(&[&RESOURCE_NAME, &RESOURCE_NAMESPACE, &RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
 .errors(&[NotFound]);
 

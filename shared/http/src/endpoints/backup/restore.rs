@@ -77,7 +77,7 @@ static REQUEST: Type = Type {
             Object(&HISTORY),
             "Without it, the write has the present time and the caller as its author.",
         ),
-        sometimes("value", Any, "The body of the ordinary call; for a key, an item of `POST /x/backup`."),
+        sometimes("value", Any, "The body of the ordinary request; for a key, an item of `POST /x/backup`."),
     ],
 };
 
@@ -118,7 +118,7 @@ pub(crate) static RESTORE: Route = Route::post(
     },
 )
 .details(
-    "It needs the rights of the ordinary call, and has its errors. A version with an id keeps its text to the byte. A history, \
+    "It needs the same permissions as the ordinary request, and has the same errors. A version with an id keeps its exact text. A history, \
      a key and the policy need an authenticated administrator, and are refused under `anonymous` and `report-only`.",
 )
 .writes()
@@ -204,7 +204,7 @@ impl SentHistory {
             return Err(invalid(&format!("an author has 1 to {MAX_AUTHOR_BYTES} bytes")));
         }
         let guid =
-            self.guid.map(|text| Guid::parse(&text).ok_or_else(|| invalid("the guid is no UUID"))).transpose()?;
+            self.guid.map(|text| Guid::parse(&text).ok_or_else(|| invalid("the guid is not a UUID"))).transpose()?;
         Ok(History { written: self.ts, author: self.created_by, guid, updated: self.update_ts })
     }
 }

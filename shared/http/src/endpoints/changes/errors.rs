@@ -20,7 +20,7 @@ pub(crate) fn refusal(error: FeedError, of_store: impl FnOnce(StoreError) -> Ref
         ),
         FeedError::OldLayout => Refusal::new(
             Code::Denied,
-            "The feed of changes needs layout 3, which keeps older versions from writing; run `registrar upgrade`",
+            "The feed of changes needs layout 3, which keeps older releases from writing; run `registrar upgrade`",
         ),
         FeedError::NoConsumer(name) => Refusal::new(Code::WebhookNotFound, format!("Webhook '{name}' not found")),
         FeedError::Store(error) => of_store(error),

@@ -24,11 +24,11 @@ const POLL: Duration = Duration::from_secs(1);
 const ROUNDS: usize = 25;
 
 static AFTER: Parameter =
-    text("after", "The `cursor` of an earlier answer, or `now`. If absent, the feed begins at its oldest change.");
+    text("after", "The `cursor` of an earlier response, or `now`. If absent, the feed begins at its oldest change.");
 static WAIT: Parameter = integer(
     "wait",
     0,
-    "How many seconds the server may hold the request until there is a change; more than 20 count as 20. A function answers at once.",
+    "How many seconds the server may hold the request until there is a change; more than 20 count as 20. A Lambda function responds at once.",
 );
 
 pub(crate) static LIST: Route = Route::get(
@@ -111,7 +111,7 @@ pub(crate) static SWITCH: Route = Route::put(
         success: Success::json("The new state.", Named(api::FeedSwitch::NAME)),
     },
 )
-.details("The switch is stored, and binds every writer. Turning the feed off ends all cursors.")
+.details("The state is stored, and applies to every writer. Turning the feed off invalidates all cursors.")
 .named_body(api::FeedSwitch::NAME, r#"{"enabled":true}"#)
 .errors(&[Denied]);
 

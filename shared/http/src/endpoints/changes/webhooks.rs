@@ -89,7 +89,7 @@ pub(crate) static DEAD_LETTERS: Route = Route::get(
         id: "listDeadLetters",
         rule: Rule::Registry(Action::ReadAudit),
         group: "Changes",
-        summary: "List the changes that a webhook has given up",
+        summary: "List the changes that a webhook could not deliver",
         activity: "listing dead letters",
         success: Success::json("The dead letters, in the order of the feed.", List(&Named(api::DeadLetter::NAME))),
     },

@@ -25,7 +25,7 @@ pub(crate) static SCHEMA_REQUEST: Type = Type {
             "The number of the new version: that of the next version, -1 for the next or latest, 0 for any.",
         ),
         nullable("id", Integer(-1), "The id of the schema, which needs mode IMPORT; a negative number means no id."),
-        nullable("schemaType", Choice(schema_types), "The schema language; AVRO if absent."),
+        nullable("schemaType", Choice(schema_types), "The schema type; AVRO if absent."),
         nullable("references", List(&Named(api::SchemaReference::NAME)), "The schemas it refers to."),
         nullable("metadata", Named(api::Metadata::NAME), "The metadata. Absent and empty metadata differ."),
         nullable("ruleSet", Named(api::RuleSet::NAME), "The rules."),

@@ -12,7 +12,7 @@ const NAME: &str = "Up to 100 letters, digits, `.`, `_` and `-`.";
 const LEVEL: &str = "ERROR refuses a schema that breaks the rule; WARN registers it with a warning.";
 const SUBJECTS: &str =
     "Subjects in which `*` is any text: `orders-*` in the default context, `:*:orders-*` in every one. None means all.";
-const SCHEMA_TYPES: &str = "The languages that the rule holds for. None means all.";
+const SCHEMA_TYPES: &str = "The schema types to which the rule applies. None means all.";
 const DESCRIPTION: &str = "What the rule is for.";
 
 fn rule_types() -> Vec<&'static str> {
@@ -33,7 +33,7 @@ pub(crate) static CONTENT_RULE_REQUEST: Type = Type {
     members: &[
         nullable("name", Text, NAME),
         nullable("preset", Text, "The preset that gives name, `rule_type`, `config` and description."),
-        nullable("rule_type", Choice(rule_types), "What the rule looks at. Case and underscores do not count."),
+        nullable("rule_type", Choice(rule_types), "What the rule looks at. Case and underscores are ignored."),
         nullable("config", Any, "The parameters of the type: an object, or its JSON text."),
         nullable("level", Choice(severities), LEVEL),
         nullable("subjects", List(&Text), SUBJECTS),

@@ -31,9 +31,7 @@ pub(crate) static LIST: Route = Route::get(
         success: Success::json("The rules, by name.", List(&Named(api::ContentRule::NAME))),
     },
 )
-.details(
-    "An addition to Confluent's calls. They are the rules of the whole registry, also below the prefix of a context.",
-);
+.details("Only in registrar. They are the rules of the whole registry, also below the prefix of a context.");
 
 async fn list(call: Call) -> Answer {
     all(&call.registry().content_rules().await?)
@@ -55,7 +53,7 @@ pub(crate) static ADD: Route = Route::post(
         success: Success::json("The rule.", Named(api::ContentRule::NAME)),
     },
 )
-.details("An addition to Confluent's calls. It holds for every registration that commits later. The same rule again changes nothing.")
+.details("Only in registrar. It holds for every registration that commits later. The same rule again changes nothing.")
 .writes()
 .query(&[&RULE_CONTEXT])
 .body(&CONTENT_RULE_REQUEST, EXAMPLE)
@@ -107,7 +105,7 @@ pub(crate) static GET: Route = Route::get(
         success: Success::json("The rule.", Named(api::ContentRule::NAME)),
     },
 )
-.details("An addition to Confluent's calls.")
+.details("Only in registrar.")
 .errors(&[ContentRuleNotFound]);
 
 async fn get(call: Call) -> Answer {
@@ -126,7 +124,7 @@ pub(crate) static PUT: Route = Route::put(
         success: Success::json("The rule.", Named(api::ContentRule::NAME)),
     },
 )
-.details("An addition to Confluent's calls. The body is the whole rule.")
+.details("Only in registrar. The body is the whole rule.")
 .query(&[&RULE_CONTEXT])
 .body(&CONTENT_RULE_REQUEST, EXAMPLE)
 .errors(&[InvalidContentRule, Denied, SchemaTooLarge]);
@@ -148,7 +146,7 @@ pub(crate) static DELETE: Route = Route::delete(
         success: Success::nothing("The rule is deleted."),
     },
 )
-.details("An addition to Confluent's calls.")
+.details("Only in registrar.")
 .query(&[&RULE_CONTEXT])
 .errors(&[ContentRuleNotFound, InvalidContentRule, Denied]);
 
@@ -169,7 +167,7 @@ pub(crate) static LIST_PRESETS: Route = Route::get(
         success: Success::json("The rule that each preset adds.", List(&Named(api::ContentRule::NAME))),
     },
 )
-.details("An addition to Confluent's calls. None is in force until it is added as a rule, with the member `preset`.")
+.details("Only in registrar. None is in force until it is added as a rule, with the member `preset`.")
 .without_table();
 
 async fn presets(_: Call) -> Answer {
@@ -185,11 +183,14 @@ pub(crate) static VALIDATE: Route = Route::post(
         group: GROUP,
         summary: "Try a registration without making it",
         activity: "validating a schema",
-        success: Success::json("What the registration would answer, also if that is a refusal.", Named(api::Validation::NAME)),
+        success: Success::json(
+            "The result that the registration would have, even if it would be refused.",
+            Named(api::Validation::NAME),
+        ),
     },
 )
 .details(
-    "An addition to Confluent's calls. It takes the steps of a registration and writes nothing: parsing, content rules, \
+    "Only in registrar. It takes the steps of a registration and writes nothing: parsing, content rules, \
      references, compatibility. It does not ask whether the caller has `registerSchema`.",
 )
 .query(&[&NORMALIZE, &FORCE_REGISTER])

@@ -3,4 +3,4 @@
 use crate::protocol::parameters::{Parameter, text};
 
 pub(crate) static CONTEXT_PREFIX: Parameter =
-    text("contextPrefix", "Only contexts whose names, with the dot in front, have this prefix.");
+    text("contextPrefix", "Only contexts whose names, including the leading dot, have this prefix.");

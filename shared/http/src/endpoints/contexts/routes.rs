@@ -25,7 +25,7 @@ pub(crate) static LIST: Route = Route::get(
         group: GROUP,
         summary: "List contexts",
         activity: "listing contexts",
-        success: Success::json("The names of the contexts, with a dot in front.", List(&Text)),
+        success: Success::json("The names of the contexts, each with a leading dot.", List(&Text)),
     },
 )
 .details("The default context `.` comes first, the others in order.")
@@ -51,7 +51,7 @@ pub(crate) static CREATE: Route = Route::post(
         success: Success::json("The context.", Named(api::Context::NAME)),
     },
 )
-.details("A registration creates its context as well. An addition to Confluent's calls.")
+.details("A registration creates its context as well. Only in registrar.")
 .writes()
 .body(&CONTEXT_REQUEST, r#"{"name":"orders","description":"The team of orders"}"#)
 .errors(&[InvalidSubject, SchemaTooLarge]);
@@ -73,7 +73,7 @@ pub(crate) static GET: Route = Route::get(
         success: Success::json("The context.", Named(api::Context::NAME)),
     },
 )
-.details("An addition to Confluent's calls. The default context has no path: `/contexts/.` is answered as the root.")
+.details("Only in registrar. The default context has no path: `/contexts/.` is treated as the root path.")
 .errors(&[NotFound]);
 
 async fn get(call: Call) -> Answer {

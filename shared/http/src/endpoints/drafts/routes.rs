@@ -55,7 +55,7 @@ pub(crate) static CREATE: Route = Route::post(
 )
 .details(
     "The schema must parse, and is compared with no version. `id`, `version` and the members for tags are refused. If the \
-     caller has a draft with this content, it is answered and nothing is written.",
+     caller has a draft with this content, that draft is returned and nothing is written.",
 )
 .writes()
 .query(&[&NO_DRY_RUN])

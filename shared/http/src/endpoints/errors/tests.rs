@@ -282,7 +282,7 @@ fn generic_failures() {
         Failure::TooManyRequests(10),
         429,
         429,
-        "Other requests hold nearly all of the 10 bytes for bodies and answers; try again (REGISTRAR_MAX_BYTES_IN_FLIGHT)",
+        "Other requests hold nearly all of the 10 bytes for bodies and responses; try again (REGISTRAR_MAX_BYTES_IN_FLIGHT)",
     );
     check(Failure::Internal("secret".into()), 500, 500, "Internal Server Error");
 }

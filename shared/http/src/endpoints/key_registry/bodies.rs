@@ -47,7 +47,7 @@ pub(crate) static DEK_REQUEST: Type = Type {
     meaning: "A version of a DEK to create.",
     members: &[
         nullable("subject", Text, "The subject, if the path names none."),
-        nullable("version", Integer(i32::MIN), "Its number; 1 if absent. No call reads a version below 1."),
+        nullable("version", Integer(i32::MIN), "Its number; 1 if absent. A version below 1 cannot be read."),
         nullable("algorithm", Choice(algorithms), "Its cipher; `AES256_GCM` if absent."),
         nullable("encryptedKeyMaterial", Text, "The wrapped key in base64. If absent, the KEK must be shared."),
         nullable("deleted", Flag, "Whether it is stored as soft-deleted."),

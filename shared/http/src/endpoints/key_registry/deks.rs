@@ -57,7 +57,7 @@ pub(crate) static CREATE_BY_BODY: Route = Route::post(
     },
 )
 .writes()
-.details("The older form of the call with the subject in its path. It follows no alias.")
+.details("Newer clients put the subject in the path instead. It follows no alias.")
 .query(&[&CONTEXT])
 .body(&DEK_REQUEST, r#"{"subject":"orders-value","encryptedKeyMaterial":"d3JhcHBlZA=="}"#)
 .errors(CREATION_ERRORS)

@@ -58,7 +58,7 @@ pub(crate) static INFER_REQUEST: Type = Type {
     name: "InferRequest",
     meaning: "Either samples or a table. Other members are refused.",
     members: &[
-        sometimes("schemaType", Choice(|| vec!["AVRO", "JSON"]), "The language; `AVRO` if absent."),
+        sometimes("schemaType", Choice(|| vec!["AVRO", "JSON"]), "The schema type; `AVRO` if absent."),
         sometimes("name", Text, "The full name of the record, or the title; `Record` if absent."),
         sometimes("samples", List(&Any), "Values that must fit the schema."),
         sometimes("table", Text, "CSV with name, type and nullable of each column; only for Avro."),

@@ -87,9 +87,9 @@ pub(crate) static TYPES: Route = Route::get(
         id: "listSchemaTypes",
         rule: Rule::Registry(Action::ReadServer),
         group: GROUP,
-        summary: "List schema languages",
+        summary: "List schema types",
         activity: "listing schema types",
-        success: Success::json("The names of the languages.", List(&Choice(schema_types))),
+        success: Success::json("The names of the schema types.", List(&Choice(schema_types))),
     },
 )
 .without_table();

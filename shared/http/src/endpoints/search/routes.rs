@@ -18,8 +18,8 @@ use registrar_registry::SearchQuery;
 static TERMS: Parameter = Parameter {
     name: "q",
     shape: Text,
-    meaning: "Terms that must all hold, at least one: a word, or a name after `subject:`, `record:`, `field:`, `tag:` or \
-              `owner:`, or a word after `doc:`. A `*` at the end makes a prefix. Case does not count.",
+    meaning: "One or more terms, all of which must match: a word, or a name after `subject:`, `record:`, `field:`, `tag:` or \
+              `owner:`, or a word after `doc:`. A `*` at the end makes a prefix. Case is ignored.",
 };
 
 pub(crate) static GET: Route = Route::get(

@@ -20,9 +20,9 @@ pub(crate) static LIVE: Route = Route::get(
         id: "getLive",
         rule: Rule::Public,
         group: "Server",
-        summary: "Check that the process answers",
+        summary: "Check that the process responds",
         activity: "answering a probe",
-        success: Success::json("It answers.", Named(api::Health::NAME)),
+        success: Success::json("The process responds.", Named(api::Health::NAME)),
     },
 )
 .without_table()
@@ -37,7 +37,7 @@ pub(crate) static HEALTH: Route = Route::get(
         group: "Server",
         summary: "The same as /live",
         activity: "answering a probe",
-        success: Success::json("It answers.", Named(api::Health::NAME)),
+        success: Success::json("The process responds.", Named(api::Health::NAME)),
     },
 )
 .without_table()

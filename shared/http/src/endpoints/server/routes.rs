@@ -18,9 +18,9 @@ pub(crate) static ROOT: Route = Route::get(
         id: "getRoot",
         rule: Rule::Registry(Action::ReadServer),
         group: GROUP,
-        summary: "Check that the server answers",
+        summary: "Check that the server responds",
         activity: "reading the root",
-        success: Success::json("The server answers.", Named(api::Empty::NAME)),
+        success: Success::json("The server responds.", Named(api::Empty::NAME)),
     },
 )
 .without_table();
@@ -38,7 +38,7 @@ pub(crate) static POST_ROOT: Route = Route::post(
         group: GROUP,
         summary: "Check that the server reads a body",
         activity: "posting to the root",
-        success: Success::json("The server answers.", Named(api::Empty::NAME)),
+        success: Success::json("The server responds.", Named(api::Empty::NAME)),
     },
 )
 .optional_body(Map(&Text), "{}")

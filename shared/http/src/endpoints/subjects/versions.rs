@@ -63,7 +63,7 @@ pub(crate) static REGISTER: Route = Route::post(
     },
 )
 .keepable()
-.details("A schema that the subject has already is answered with its version, and nothing is written.")
+.details("If the subject already has the schema, its version is returned and nothing is written.")
 .writes()
 .timeout(REGISTER_TIMEOUT)
 .query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &NO_DRY_RUN])

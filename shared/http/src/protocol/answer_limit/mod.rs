@@ -56,7 +56,7 @@ impl AnswerLimit {
 
 fn too_long(limit: usize) -> String {
     format!(
-        "The answer is longer than the {limit} bytes that Lambda can send here. Send Accept-Encoding: gzip (REGISTRAR_GZIP), or \
+        "The response is longer than the {limit} bytes that Lambda can send here. Send Accept-Encoding: gzip (REGISTRAR_GZIP), or \
          ask for a list in pages: with limit, then with offset or the cursor in the header Link: rel=\"next\""
     )
 }
@@ -64,7 +64,7 @@ fn too_long(limit: usize) -> String {
 /// Returns the message of a write that is refused before its commit.
 pub(crate) fn not_written(limit: usize) -> String {
     format!(
-        "The change was not made, because its answer would be longer than the {limit} bytes that Lambda can send here. Send \
+        "The change was not made, because its response would be longer than the {limit} bytes that Lambda can send here. Send \
          Accept-Encoding: gzip (REGISTRAR_GZIP), or change less in one request"
     )
 }

@@ -43,11 +43,12 @@ pub(super) async fn id_token(
     match (answer.status(), error) {
         (StatusCode::OK, None) => {
             let token = body["id_token"].as_str().map(str::to_owned);
-            token.ok_or_else(|| unavailable("the response of tokenUrl is no JSON object with an id_token".to_owned()))
+            token
+                .ok_or_else(|| unavailable("the response of tokenUrl is not a JSON object with an id_token".to_owned()))
         }
         (_, Some("invalid_grant")) => Err(Refused::Invalid("the issuer refuses the code; it may be used or too old")),
-        (status, Some(error)) => Err(unavailable(format!("tokenUrl answers {status} with {error}"))),
-        (status, None) => Err(unavailable(format!("tokenUrl answers {status}"))),
+        (status, Some(error)) => Err(unavailable(format!("tokenUrl returned {status} with {error}"))),
+        (status, None) => Err(unavailable(format!("tokenUrl returned {status}"))),
     }
 }
 
@@ -61,7 +62,7 @@ async fn send(
         None => Box::pin(over_https(request, client.roots.clone())),
     };
     let answer = tokio::time::timeout(TIMEOUT, call).await;
-    answer.unwrap_or_else(|_| Err(format!("tokenUrl gives no answer in {TIMEOUT:?}")))
+    answer.unwrap_or_else(|_| Err(format!("tokenUrl did not respond within {TIMEOUT:?}")))
 }
 
 async fn over_https(request: Request<String>, roots: Option<RootCertStore>) -> Result<Response<Vec<u8>>, String> {

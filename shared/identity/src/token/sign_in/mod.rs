@@ -127,7 +127,7 @@ impl IssuerAnswer<'_> {
 fn random_text() -> Result<String, Refused> {
     let mut bytes = [0; 32];
     let filled = SystemRandom::new().fill(&mut bytes);
-    filled.map_err(|_| Refused::Unavailable("the system gives no random bytes".to_owned()))?;
+    filled.map_err(|_| Refused::Unavailable("the system's random number generator failed".to_owned()))?;
     Ok(URL_SAFE_NO_PAD.encode(bytes))
 }
 

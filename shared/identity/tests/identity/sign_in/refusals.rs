@@ -64,7 +64,7 @@ async fn the_claims_of_an_id_token_must_fit_the_attempt_the_client_and_the_time(
         (json!({"nbf": NOW + 62}), Some("not valid yet")),
         (json!({"iat": NOW + 62}), Some("not valid yet")),
         (json!({"iat": null}), Some("time of issue")),
-        (json!({"iat": "now"}), Some("no number")),
+        (json!({"iat": "now"}), Some("not a number")),
         (json!({"nonce": null}), Some("nonce")),
         (json!({"nonce": ""}), Some("nonce")),
         (json!({"nonce": [good["nonce"]]}), Some("nonce")),
@@ -101,20 +101,20 @@ async fn only_the_keys_of_the_chosen_issuer_count() {
 async fn a_failed_exchange_is_not_repeated_and_quotes_nothing_of_the_answer() {
     let scene = Scene::plain();
     let unavailable = |cause| Refused::Unavailable(format!("issuer 'corp' gives no ID token: {cause}"));
-    let no_token = unavailable("the response of tokenUrl is no JSON object with an id_token");
+    let no_token = unavailable("the response of tokenUrl is not a JSON object with an id_token");
     let error = |status, name| Ok((status, json!({"error": name, "error_description": CODE}).to_string()));
     let token = json!({"id_token": scene.id_token(&scene.own, &json!({}))}).to_string();
     for (answer, seconds, expected) in [
         (error(400, "invalid_grant"), 0, Refused::Invalid("the issuer refuses the code; it may be used or too old")),
-        (error(401, "invalid_client"), 0, unavailable("tokenUrl answers 401 Unauthorized with invalid_client")),
-        (error(400, CODE), 0, unavailable("tokenUrl answers 400 Bad Request")),
-        (Ok((302, token.clone())), 0, unavailable("tokenUrl answers 302 Found")),
-        (Ok((500, CODE.to_owned())), 0, unavailable("tokenUrl answers 500 Internal Server Error")),
+        (error(401, "invalid_client"), 0, unavailable("tokenUrl returned 401 Unauthorized with invalid_client")),
+        (error(400, CODE), 0, unavailable("tokenUrl returned 400 Bad Request")),
+        (Ok((302, token.clone())), 0, unavailable("tokenUrl returned 302 Found")),
+        (Ok((500, CODE.to_owned())), 0, unavailable("tokenUrl returned 500 Internal Server Error")),
         (Ok((200, CODE.to_owned())), 0, no_token.clone()),
         (Ok((200, json!({"access_token": "a"}).to_string())), 0, no_token.clone()),
         (Ok((200, json!({"id_token": 7}).to_string())), 0, no_token),
         (Err("no connection".to_owned()), 0, unavailable("no connection")),
-        (Ok((200, token)), 6, unavailable("tokenUrl gives no answer in 5s")),
+        (Ok((200, token)), 6, unavailable("tokenUrl did not respond within 5s")),
     ] {
         scene.server.lock().unwrap().answer = answer;
         scene.server.lock().unwrap().delay = Duration::from_secs(seconds);

@@ -58,7 +58,7 @@ fn token(rest: &str, first: char) -> Result<(Kind, usize), String> {
     }
     if first.is_ascii_digit() || "+-.".contains(first) {
         let word = &rest[..end(|one| one.is_ascii_alphanumeric() || "+-.".contains(one))];
-        return Ok((Kind::Number(number(word).ok_or_else(|| format!("{word} is no number"))?), word.len()));
+        return Ok((Kind::Number(number(word).ok_or_else(|| format!("{word} is not a number"))?), word.len()));
     }
     if "{}()[]<>,;:=@?".contains(first) { Ok((Kind::Sign(first), 1)) } else { Err(format!("unexpected {first:?}")) }
 }
