@@ -1,8 +1,7 @@
 //! The command line.
 
 use crate::commands::{ToolCommand, serve, upgrade};
-use crate::failure::EXIT_HELP;
-use crate::setting_flags;
+use crate::{help, setting_flags};
 use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use registrar_server::{Configuration, DataPlace, Environment, ServeOptions};
@@ -28,7 +27,7 @@ pub(crate) enum Arguments {
     version,
     about = "A Confluent-compatible schema registry that stores its data in a folder or a DynamoDB table"
 )]
-#[command(after_help = EXIT_HELP, long_version = crate::version::LONG_VERSION.as_str())]
+#[command(after_help = help::program(), long_version = crate::version::LONG_VERSION.as_str())]
 pub(crate) struct Cli {
     #[command(subcommand)]
     command: Command,

@@ -18,7 +18,7 @@ settings! {
 
     /// These data keys encrypt sensitive metadata, and AWS KMS decrypts them at the start. The first key encrypts, and all of them
     /// decrypt.
-    REGISTRAR_KMS_DATA_KEYS: Text = Text::list("a list of NAME:CIPHERTEXT with commas or blanks between"), secret();
+    REGISTRAR_KMS_DATA_KEYS: Text = Text::list("a list of NAME:CIPHERTEXT with commas or spaces between"), secret();
 
     /// Shared KEKs may use these keys of AWS KMS, and no others.
     REGISTRAR_KEK_KMS_KEY_ARNS: Text = Text::list("ARNs of keys with commas between");
