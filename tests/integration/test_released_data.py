@@ -7,6 +7,7 @@ from released import archive, contents
 from released.archive import Registry, shortened
 
 RELEASES = sorted(path.name.removesuffix(".tar.xz") for path in archive.FOLDER.glob("*.tar.xz"))
+SINCE_0_3 = [release for release in RELEASES if release not in archive.BEFORE_0_3]
 # The last use of a key and the time of the counts change by reading. An import gives new times, and new guids to associations.
 VARIES = {"lastUsed", "asOf"}
 VARIES_AFTER_IMPORT = VARIES | {"ts", "since", "createTs", "updateTs"}
@@ -54,7 +55,7 @@ def open_data(serve, tmp_path):
     key_file = tmp_path / "keys"
     key_file.write_text(contents.METADATA_KEY)
     key_file.chmod(0o600)
-    return lambda *place: serve("--key-file", key_file, *place, env=contents.SETTINGS)
+    return lambda *place, **env: serve("--key-file", key_file, *place, env=contents.SETTINGS | env)
 
 
 def unpacked(release, name, tmp_path):
@@ -63,7 +64,7 @@ def unpacked(release, name, tmp_path):
 
 
 def test_each_release_has_its_archive():
-    assert {"7d27e7c", "f71c3dc", "5cf9062"} <= set(RELEASES)
+    assert {*archive.BEFORE_0_3, "0.3.0"} <= set(RELEASES)
 
 
 @pytest.mark.parametrize("release", RELEASES)
@@ -93,6 +94,30 @@ def test_bundle(release, open_data, registrar, tmp_path):
     imported = registrar("import", "--from-bundle", folder / "bundle.jsonl", "--url", url)
     assert imported.returncode == 0, imported
     assert_answers_as_recorded(url, record, VARIES_AFTER_IMPORT)
+
+
+@pytest.mark.parametrize("release", SINCE_0_3)
+def test_usage(release, open_data, tmp_path):
+    """Usage changes by reading, so it is not among the recorded responses."""
+    folder, record = unpacked(release, "folder", tmp_path)
+    registry = Registry(open_data("--data", folder / "folder", REGISTRAR_USAGE="true").url, record["key"])
+    (version,) = registry.must(("GET", "/x/usage?subject=address", None))["versions"]
+    day = 24 * 60 * 60 * 1000
+    assert {"principal": "key:ann", "kind": "write", "lastDay": version["ts"] // day * day} in version["users"]
+
+
+@pytest.mark.parametrize("release", SINCE_0_3)
+def test_complete_backup(release, open_data, registrar, tmp_path):
+    folder, record = unpacked(release, "folder", tmp_path)
+    made = registrar("keys", "create", "--data", "new", "--principal", "restorer", "--role", "administrator", "--output", "json")
+    url = open_data("--data", tmp_path / "new").url
+    imported = registrar("import", "--complete", "--from-bundle", folder / "complete.jsonl", "--url", url,
+                         env={"REGISTRAR_API_KEY": json.loads(made.stdout)["key"]})
+    assert imported.returncode == 0, imported
+    # A backup lacks the first four, and the target has a key of its own.
+    others = ("/x/audit", "/x/changes", "/x/webhooks", "/exporters", "/x/keys")
+    record["exchanges"] = [one for one in record["exchanges"] if not one["request"][1].startswith(others)]
+    assert_answers_as_recorded(url, record)
 
 
 def test_added_members_pass_and_nothing_else():

@@ -3,6 +3,7 @@
     folder/        a data folder, whose server was killed
     table.jsonl    the items of a DynamoDB table, with binary values in base64
     bundle.jsonl   an export, if the release could make one
+    complete.jsonl an export of the folder with `--complete`, since 0.3.0
     NAME.json      for each of these: the API key that opens it, and each request with the response of the release
 """
 import base64
@@ -19,6 +20,8 @@ from serve.http_client import Http
 
 FOLDER = Path(__file__).parent
 LONGEST_TEXT = 2_000
+# These releases are named by their commits, and later ones by their versions.
+BEFORE_0_3 = ("7d27e7c", "f71c3dc", "5cf9062")
 
 
 def unpack(release: str, to: Path) -> Path:

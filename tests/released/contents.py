@@ -13,7 +13,8 @@ KEKS = "/dek-registry/v1/keks"
 KMS_KEY = "arn:aws:kms:us-east-1:111122223333:key/made-up"
 # Made up, like every secret of the fixtures.
 METADATA_KEY = "first " + base64.b64encode(bytes(range(32))).decode() + "\n"
-SETTINGS = {"REGISTRAR_AUDIT_DAYS": "36500", "REGISTRAR_LOCAL_KMS_SECRET": "a made-up secret for the fixtures of releases"}
+SETTINGS = {"REGISTRAR_AUDIT_DAYS": "36500", "REGISTRAR_CHANGES_DAYS": "36500", "REGISTRAR_PROTOBUF_EDITIONS": "true",
+            "REGISTRAR_LOCAL_KMS_SECRET": "a made-up secret for the fixtures of releases"}
 
 
 def avro(name: str, *fields: tuple[str, Json], **more: Json) -> dict[str, Json]:
@@ -120,6 +121,9 @@ SINCE_THE_SECOND_RELEASE: list[Call] = [
     ("DELETE", KEKS + "/retired", None),
 ]
 
+EDITION = 'edition = "2023"; package shop; message Edited { repeated int32 sizes = 1 [features.repeated_field_encoding = EXPANDED]; }'
+SINCE_0_3 = [register("edition", {"schemaType": "PROTOBUF", "schema": EDITION})]
+
 ACCESS: list[Call] = [
     ("POST", "/x/keys", {"principal": "ci", "roles": ["developer=orders-*"], "groups": ["shop"], "attributes": {"team": "shop"}}),
     ("PUT", "/x/policy", {"grants": {"group:key:shop": ["viewer"]},
@@ -141,6 +145,8 @@ LISTS_OF_THE_SECOND_RELEASE = [
     KEKS + "/own/deks/orders-value/versions/1", KEKS + "/shared/deks/users-value",
 ]
 LISTS_OF_ACCESS = ["/x/keys", "/x/policy", "/x/audit?limit=1000", "/x/explain?action=deleteSubject&resource=orders-value&principal=key:ci"]
+LISTS_OF_DELIVERIES = ["/x/changes?limit=1000", "/x/webhooks/failing/dead-letters", "/exporters", "/exporters/copy",
+                       "/exporters/copy/config", "/exporters/copy/status"]
 
 
 def reads_of(version: Json) -> Iterator[Call]:

@@ -10,8 +10,8 @@ import tarfile
 import tempfile
 from pathlib import Path
 
-from released import contents
-from released.archive import FOLDER, Registry, dump_table, shortened
+from released import contents, deliveries
+from released.archive import BEFORE_0_3, FOLDER, Registry, dump_table, shortened
 from released.contents import Call
 from serve.paths import ROOT
 from serve.process import Serve, clean_env
@@ -21,7 +21,7 @@ MADE_UP_AWS = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AW
 
 
 class Release:
-    def __init__(self, name: str, program: str, work: Path) -> None:
+    def __init__(self, name: str, program: str, work: Path, destination: str) -> None:
         self.program, self.out, self.is_first = program, work / "out", name == FIRST
         self.out.mkdir()
         self.key_file = work / "keys"
@@ -30,16 +30,21 @@ class Release:
         self.writes = contents.SINCE_THE_FIRST_RELEASE + (
             contents.ONLY_IN_THE_FIRST_RELEASE if self.is_first else contents.SINCE_THE_SECOND_RELEASE)
         self.lists = contents.LISTS + ([] if self.is_first else contents.LISTS_OF_THE_SECOND_RELEASE)
+        self.destination, self.is_0_3_or_later = destination, name not in BEFORE_0_3
+        self.writes += contents.SINCE_0_3 if self.is_0_3_or_later else []
 
-    def serve(self, *place: str) -> Serve:
+    def serve(self, *place: str, delivers: bool = False) -> Serve:
         flags = ("--listen", "127.0.0.1:0", "--key-file", str(self.key_file), *place)
-        return Serve(*flags, command=[self.program], env=MADE_UP_AWS | contents.SETTINGS)
+        more = deliveries.settings(self.destination) if delivers else {}
+        return Serve(*flags, command=[self.program], env=MADE_UP_AWS | contents.SETTINGS | more)
 
-    def run(self, *words: str) -> str:
-        return subprocess.check_output([self.program, *words], env=clean_env(MADE_UP_AWS | contents.SETTINGS), cwd=self.out.parent, text=True)
+    def run(self, *words: str, key: str | None = None) -> str:
+        env = clean_env(MADE_UP_AWS | contents.SETTINGS | ({"REGISTRAR_API_KEY": key} if key else {}))
+        return subprocess.check_output([self.program, *words], env=env, cwd=self.out.parent, text=True)
 
     def record(self, name: str, registry: Registry, key: str | None) -> None:
         calls: list[Call] = [("GET", path, None) for path in self.lists + (contents.LISTS_OF_ACCESS if key else [])]
+        calls += [("GET", path, None) for path in contents.LISTS_OF_DELIVERIES if key and self.is_0_3_or_later]
         for version in registry.must(("GET", "/schemas?deleted=true&subjectPrefix=:*:", None)):
             calls += contents.reads_of(version)
         exchanges = [{"request": call, "response": shortened(registry.ask(call))} for call in calls]
@@ -52,15 +57,19 @@ class Release:
             key = json.loads(made)["key"]
         calls = [contents.CHUNKED, *self.writes, *(contents.ACCESS if key else [])]
         half = len(calls) // 2
-        with self.serve(*place) as server:
+        with self.serve(*place, delivers=self.is_0_3_or_later) as server:
             for call in calls[:half]:
                 Registry(server.url, key).must(call)
             server.stop()
         # This server is killed, so the second half is only in the write-ahead log of a folder.
-        with self.serve(*place) as server:
+        with self.serve(*place, delivers=self.is_0_3_or_later) as server:
             registry = Registry(server.url, key)
             for call in calls[half:]:
                 registry.must(call)
+            if self.is_0_3_or_later:
+                if name == "folder":
+                    self.run("export", "--complete", "--bundle", str(self.out / "complete.jsonl"), "--url", server.url, key=key)
+                deliveries.settle(registry, self.destination)
             self.record(name, registry, key)
 
     def table(self) -> None:
@@ -92,8 +101,9 @@ def anonymous(member: tarfile.TarInfo) -> tarfile.TarInfo:
 
 
 def main(name: str, program: str) -> None:
-    with tempfile.TemporaryDirectory() as work:
-        release = Release(name, os.path.abspath(program), Path(work))
+    program = os.path.abspath(program)
+    with tempfile.TemporaryDirectory() as work, Serve("--in-memory", "--listen", "127.0.0.1:0", command=[program]) as destination:
+        release = Release(name, program, Path(work), destination.url)
         release.fill("folder", ("--data", str(release.out / "folder")))
         release.table()
         if not release.is_first:
