@@ -135,6 +135,26 @@ def test_a_wrong_key_is_not_called_good_where_it_is_only_reported(serve, doctor)
     assert (status, statuses(checks, "warning"), checks["permissions"]["status"]) == (0, ["credentials"], "left out"), checks
 
 
+def test_a_valid_key_does_not_hide_that_access_is_only_reported(serve, doctor, registrar, tmp_path):
+    key = registrar("keys", "create", "--data", "data", "--principal", "ann", "--role", "operator").stdout.strip()
+    status, checks = doctor(serve("--data", tmp_path / "data", "--access", "report-only").url, env={"REGISTRAR_API_KEY": key})
+    assert (status, statuses(checks, "warning")) == (0, ["credentials"]), checks
+    assert "key:ann, but access is report-only" in checks["credentials"]["detail"]
+
+
+def test_a_first_key_names_the_folder_that_it_creates(registrar):
+    first, second = (registrar("keys", "create", "--data", "mistyped", "--principal", "ann") for _ in range(2))
+    assert (first.returncode, second.returncode) == (0, 0)
+    assert "mistyped is a new, empty data folder" in first.stderr and "data folder" not in second.stderr
+
+
+@pytest.mark.parametrize("language", ["JSON", "PROTOBUF"])
+def test_it_writes_a_language_that_the_registry_accepts(language, serve, doctor):
+    server = serve(env={"REGISTRAR_SCHEMA_TYPES": language})
+    status, checks = doctor(server.url, "--write")
+    assert (status, statuses(checks, "ok")[-len(WRITES):]) == (0, WRITES) and is_empty(server), checks
+
+
 def test_a_size_limit_that_the_operator_has_chosen_is_no_failure(serve, doctor, registrar):
     server = serve()
     assert registrar("rules", "add", "--preset", "production", "--url", server.url).returncode == 0

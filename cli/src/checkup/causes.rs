@@ -89,7 +89,7 @@ fn find(causes: &[(&str, &'static str)], message: &str) -> Option<&'static str> 
 fn of_registry(status: u16, code: u64) -> &'static str {
     match (status, code) {
         (401, _) => {
-            "the credentials: there are none, or the key is revoked or from another table; `registrar keys create --table` makes one"
+            "the credentials: there are none, or the key is revoked or from another registry; `registrar keys create` with --data or --table makes one"
         }
         (403, _) => "the role: the principal lacks a permission; `registrar auth explain` says which",
         (_, 42205) | (405, _) => "the mode or the region: the registry is read-only, or this is a replica",

@@ -4,6 +4,7 @@ mod causes;
 mod probe;
 mod reading;
 mod report;
+mod sample;
 mod writing;
 
 pub(crate) use report::{Outcome, Report};

@@ -6,6 +6,7 @@ use super::report::{Outcome, Problem, Report};
 use crate::failure::Exit;
 use http::Uri;
 use registrar_access::Action;
+use registrar_api::Explanation;
 use registrar_client::{Call, calls};
 use registrar_net::Proxies;
 use std::time::{Duration, Instant};
@@ -77,6 +78,12 @@ async fn credentials(probe: &Probe<'_>) -> Result<Outcome, Problem> {
             "they are missing or wrong, but the request was served; see REGISTRAR_ACCESS and REGISTRAR_ANONYMOUS_READ"
                 .to_owned(),
         ),
+        Rights::Judged(verdict) if verdict.reasons.iter().any(|reason| reason == Explanation::REPORT_ONLY) => {
+            Outcome::Warning(format!(
+                "the principal is {}, but access is report-only, so everybody who reaches the URL can change schemas",
+                verdict.principal
+            ))
+        }
         Rights::Judged(verdict) => Outcome::Passed(format!("the principal is {}", verdict.principal)),
     })
 }

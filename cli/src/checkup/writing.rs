@@ -3,6 +3,7 @@
 use super::causes::{FRONT_DECODES, refused};
 use super::probe::{Probe, Rights, millis};
 use super::report::{Outcome, Problem, Report};
+use super::sample::{Sample, has_doc};
 use crate::failure::Exit;
 use bytes::Bytes;
 use flate2::read::GzDecoder;
@@ -13,7 +14,6 @@ use registrar_access::Action;
 use registrar_api::RegisterSchemaResponse;
 use registrar_client::calls;
 use registrar_server::Signals;
-use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::io::Read;
 use std::sync::{Mutex, PoisonError};
@@ -31,6 +31,7 @@ const ROLE: &str =
 
 struct Scratch<'a> {
     probe: &'a Probe<'a>,
+    sample: Sample,
     /// With its dot.
     context: String,
     /// The subjects for which a registration was sent.
@@ -38,12 +39,13 @@ struct Scratch<'a> {
 }
 
 pub(super) async fn check(probe: &Probe<'_>, report: &mut Report) {
-    let scratch =
-        Scratch { probe, context: format!(".doctor-{:012x}", fastrand::u64(..1 << 48)), subjects: Mutex::default() };
-    if let Err(problem) = scratch.check_rights().await {
-        report.note("writes", Outcome::Failed(problem));
-        return;
-    }
+    let scratch = match Scratch::prepare(probe).await {
+        Ok(scratch) => scratch,
+        Err(problem) => {
+            report.note("writes", Outcome::Failed(problem));
+            return;
+        }
+    };
     let interrupted = async {
         match Signals::new() {
             Ok(mut signals) => signals.wait().await,
@@ -65,7 +67,15 @@ pub(super) async fn check(probe: &Probe<'_>, report: &mut Report) {
     report.add("clean-up", removed.map_err(left));
 }
 
-impl Scratch<'_> {
+impl<'a> Scratch<'a> {
+    async fn prepare(probe: &'a Probe<'a>) -> Result<Self, Problem> {
+        let context = format!(".doctor-{:012x}", fastrand::u64(..1 << 48));
+        let scratch = Self { probe, sample: Sample::Avro, context, subjects: Mutex::default() };
+        scratch.check_rights().await?;
+        let accepted = probe.optional(calls::schema_types()).await?.unwrap_or_default();
+        Ok(Self { sample: Sample::among(&accepted), ..scratch })
+    }
+
     /// Nothing is written that could not be removed.
     async fn check_rights(&self) -> Result<(), Problem> {
         let (subject, context) = (self.named("any"), self.named(""));
@@ -99,14 +109,9 @@ impl Scratch<'_> {
         format!(":{}:{name}", self.context)
     }
 
-    /// Registers a record. Those with different `doc` are different schemas, and compatible with each other.
     async fn register(&self, name: &str, doc: &str) -> Result<u32, Problem> {
-        let field = |name| json!({"name": name, "type": "long", "doc": "Only for a check"});
-        let fields = [field("id"), field("timestamp")];
-        let schema =
-            json!({"type": "record", "name": "Doctor", "namespace": "registrar", "doc": doc, "fields": fields});
         self.subjects.lock().unwrap_or_else(PoisonError::into_inner).insert(self.named(name));
-        let call = calls::register(self.named(name), json!({"schema": schema.to_string()}));
+        let call = calls::register(self.named(name), self.sample.request(doc));
         let registered = self.probe.call(call.read_as::<RegisterSchemaResponse<'_>>().whole()).await?;
         Ok(registered.typed.id)
     }
@@ -250,9 +255,4 @@ impl Scratch<'_> {
         }
         Ok(Outcome::Passed(format!("{} is removed; audit events and changes in a feed remain", self.context)))
     }
-}
-
-fn has_doc(response: &Value, doc: &str) -> bool {
-    let schema = response["schema"].as_str().and_then(|text| serde_json::from_str::<Value>(text).ok());
-    schema.is_some_and(|schema| schema["doc"] == doc)
 }

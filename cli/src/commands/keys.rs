@@ -1,6 +1,6 @@
 //! `registrar keys`: the routes below `/x/keys`.
 
-use crate::client::ClientFlags;
+use crate::client::{ClientFlags, Destination};
 use crate::failure::Failure;
 use crate::flags::values::pair;
 use crate::help::online;
@@ -8,7 +8,8 @@ use crate::output::{Output, date_time, lines, note, plain, table};
 use clap::{Args, Subcommand};
 use registrar_access::Grant;
 use registrar_api::Key;
-use registrar_client::{Transport, Whole, calls};
+use registrar_client::{RegistryClient, Transport, Whole, calls};
+use registrar_server::DataPlace;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -76,7 +77,7 @@ impl Keys {
         let (flags, output) = (&self.flags, self.flags.server.output);
         match self.command {
             KeysCommand::Create(key) => {
-                let client = flags.destination()?.open_or_create().await?;
+                let client = open_for_new_key(&flags.destination()?).await?;
                 print_key(&client.call(calls::create_key(key.body()).whole()).await?, output)
             }
             KeysCommand::List => print_list(&flags.open().await?.call(calls::keys().whole()).await?, output),
@@ -106,6 +107,19 @@ impl NewKey {
             "expiresInSeconds": self.expires_in_days.map(seconds),
         })
     }
+}
+
+/// Says that a folder is new, because a key in a mistyped folder leaves the real registry without authentication.
+async fn open_for_new_key(destination: &Destination) -> Result<RegistryClient, Failure> {
+    let missing = match destination {
+        Destination::Data(DataPlace::Folder(folder)) if !folder.exists() => Some(folder),
+        _ => None,
+    };
+    let client = destination.open_or_create().await?;
+    if let Some(folder) = missing {
+        note(&format!("{} is a new, empty data folder; the key works only for a server over it", folder.display()));
+    }
+    Ok(client)
 }
 
 /// Keeps a whole key out of the URL, and so out of logs. This is no value parser, since clap would print the value.

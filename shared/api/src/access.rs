@@ -75,6 +75,12 @@ pub struct Explanation<'a> {
     pub reasons: Vec<String>,
 }
 
+impl Explanation<'_> {
+    /// The last of the reasons while the registry does not enforce its verdicts. `registrar doctor` looks for it.
+    pub const REPORT_ONLY: &'static str =
+        "Access is report-only, so everybody may read and change schemas, whatever the verdict (REGISTRAR_ACCESS).";
+}
+
 /// A change that has committed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]

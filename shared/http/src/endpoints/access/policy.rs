@@ -106,6 +106,9 @@ async fn explain(call: Call) -> Answer {
     if call.query.first(&KEY_ID).is_none() && other.is_some() && rights.principal.method() == AuthMethod::Key {
         reasons.push("Roles, groups and attributes of a key count only if its id is named.".to_owned());
     }
+    if call.options().gate.only_reports() {
+        reasons.push(api::Explanation::REPORT_ONLY.to_owned());
+    }
     json(&api::Explanation {
         principal: rights.principal.name().into(),
         groups: rights.principal.groups().into(),
