@@ -104,16 +104,16 @@ def test_tls_credentials_and_roles(serve, doctor, registrar, tmp_path):
 
 
 @pytest.mark.parametrize(("status", "body", "cause", "exit_status"), [
-    (403, {"Message": "User: anonymous is not authorized to perform: execute-api:Invoke on resource: *"}, "the fence", 5),
-    (403, {"message": "Missing Authentication Token"}, "the front", 5),
+    (403, {"Message": "User: anonymous is not authorized to perform: execute-api:Invoke on resource: *"}, "the firewall", 5),
+    (403, {"message": "Missing Authentication Token"}, "the gateway", 5),
     (403, {"message": "Credential should be scoped to a valid region."}, "the region", 5),
     (502, {"message": "Internal server error"}, "the function", 6),
     # The gateway responses of template.yaml have an error code.
-    (403, {"error_code": 403, "message": "User: anonymous is not authorized to perform: execute-api:Invoke"}, "the fence", 5),
-    (403, {"error_code": 403, "message": "Missing Authentication Token"}, "the front", 5),
-    (403, {"error_code": 403, "message": "The event is not from a front that REGISTRAR_FRONTS names"}, "the front", 5),
+    (403, {"error_code": 403, "message": "User: anonymous is not authorized to perform: execute-api:Invoke"}, "the firewall", 5),
+    (403, {"error_code": 403, "message": "Missing Authentication Token"}, "the gateway", 5),
+    (403, {"error_code": 403, "message": "The event is not from a source that REGISTRAR_FRONTS names"}, "the gateway", 5),
     (502, {"error_code": 502, "message": "The function failed or is throttled"}, "the function", 6),
-    (504, {"error_code": 504, "message": "No answer in time; a write may have taken effect"}, "the front", 6),
+    (504, {"error_code": 504, "message": "No response in time; a write may have taken effect"}, "the gateway", 6),
     (500, {"error_code": 50001, "message": "Error in the backend datastore"}, "the role or the region", 6),
     (200, "<html>\x1b[2J", "the URL", 3),
 ])
@@ -124,7 +124,7 @@ def test_a_refusal_gets_its_likely_cause(status, body, cause, exit_status, docto
 
 
 @pytest.mark.parametrize(("headers", "cause"), [
-    ({}, "a limit of the server"), ({"x-amzn-ErrorType": "TooManyRequestsException"}, "the front")])
+    ({}, "a limit of the server"), ({"x-amzn-ErrorType": "TooManyRequestsException"}, "the gateway")])
 def test_throttling_by_the_gateway_is_told_from_that_by_the_registry(headers, cause, doctor, front):
     _, checks = doctor(front(lambda *_: (429, headers, b'{"error_code": 429, "message": "Too Many Requests"}')))
     assert checks["registry"]["likelyCause"].startswith(cause + ":"), checks

@@ -8,10 +8,10 @@ use serde_json::Value;
 
 pub(super) const CERTIFICATE: &str =
     "TLS: the certificate is for another name, has expired, or is from a private CA, which --ca-file must name";
-pub(super) const FRONT_DECODES: &str = "the front: it decodes or rewrites paths, as API Gateway's HTTP APIs and `sam local` do; \
+pub(super) const FRONT_DECODES: &str = "the gateway: it decodes or rewrites paths, as API Gateway's HTTP APIs and `sam local` do; \
      use a REST API, a function URL or a load balancer";
 pub(super) const NO_REGISTRY: &str =
-    "the URL: it leads to something that is no schema registry; check its stage or base path";
+    "the URL: it leads to something that is not a schema registry; check its stage or base path";
 const TABLE: &str = "the role or the region: the server cannot use its table; its log says whether the table is missing in that \
      region or its role lacks a permission";
 /// The most characters of a body that a report quotes.
@@ -29,26 +29,26 @@ const OF_NETWORK: [(&str, &str); 6] = [
 
 /// Words in a refusal of API Gateway, a function URL or a load balancer, and what they mean.
 const OF_FRONT: [(&str, &str); 7] = [
-    ("REGISTRAR_FRONTS", "the front: the function does not accept its events; add it to REGISTRAR_FRONTS"),
-    ("valid region", "the region: the request is signed for another one; set sigv4_region to that of the URL"),
-    ("security token", "the credentials: those of AWS are invalid or have expired; sign in again"),
+    ("REGISTRAR_FRONTS", "the gateway: the function does not accept its events; add its type to REGISTRAR_FRONTS"),
+    ("valid region", "the region: the request is signed for another region; set sigv4_region to the region in the URL"),
+    ("security token", "the credentials: the AWS credentials are invalid or have expired; sign in again"),
     (
         "signature",
         "the credentials: check sigv4_service (execute-api or lambda), sigv4_region and this machine's clock",
     ),
     (
         "anonymous is not authorized",
-        "the fence: this address is not in AllowedCidrs, or the request did not come through the API's VPC endpoint",
+        "the firewall: this address is not in AllowedCidrs, or the request did not come through the API's VPC endpoint",
     ),
-    ("not authorized", "the role or the fence: IAM does not allow this caller to invoke the API from this address"),
+    ("not authorized", "the role or the firewall: IAM does not allow this caller to invoke the API from this address"),
     (
         "missing authentication token",
-        "the front: the URL lacks its stage, or the API needs AWS signatures, which sigv4_service turns on",
+        "the gateway: the URL lacks its stage, or the API needs AWS signatures, which sigv4_service turns on",
     ),
 ];
 
 pub(super) fn unanswered(failure: Failure) -> Problem {
-    let dropped = "the fence: a security group, a firewall or a private API drops requests from this address";
+    let dropped = "the firewall: a security group, a firewall or a private API drops requests from this address";
     Problem {
         exit: failure.exit,
         cause: find(&OF_NETWORK, &failure.message).unwrap_or(dropped),
@@ -98,7 +98,7 @@ fn of_registry(status: u16, code: u64) -> &'static str {
         (429, _) => "a limit of the server: REGISTRAR_REQUESTS_PER_SECOND, or too many wrong credentials",
         (501, _) => FRONT_DECODES,
         (404, 404) => NO_REGISTRY,
-        (404, _) => "the front or the region: a cache, a replica or a second registry answers some of the requests",
+        (404, _) => "the gateway or the region: a cache, a replica or a second registry serves some of the requests",
         (500.., _) => TABLE,
         _ => "the settings of the registry: its message says what it refuses",
     }
@@ -106,20 +106,20 @@ fn of_registry(status: u16, code: u64) -> &'static str {
 
 fn of_front(status: u16) -> &'static str {
     match status {
-        300..=399 => "the front: it redirects, and Kafka's clients may not follow; use the address that it names",
-        401 => "the front: an authorizer or a proxy asks for credentials of its own",
+        300..=399 => "the gateway: it redirects, and Kafka's clients may not follow; use the address that it names",
+        401 => "the gateway: an authorizer or a proxy asks for credentials of its own",
         403 => {
-            "the fence or the front: a firewall refuses this address, the stage is wrong, or the function URL needs AWS signatures"
+            "the firewall or the gateway: a rule blocks this address, the stage is wrong, or the function URL needs AWS signatures"
         }
-        413 => "the front: it limits the size of requests",
-        429 => "the front: it throttles requests, or the account's concurrency of Lambda is used up",
+        413 => "the gateway: it limits the size of requests",
+        429 => "the gateway: it throttles requests, or the account's Lambda concurrency is used up",
         500 => {
             "the role: the gateway may not invoke the function, or the function ends without a response; see its log"
         }
         502 => {
             "the function: its concurrency is 0 or used up, or it cannot start; its log names an invalid setting or an old table"
         }
-        503 | 504 => "the front: it reaches no server in time; a function in a VPC needs a route to DynamoDB",
+        503 | 504 => "the gateway: it reaches no server in time; a function in a VPC needs a route to DynamoDB",
         _ => NO_REGISTRY,
     }
 }

@@ -18,7 +18,7 @@ pub(crate) async fn run(client: &RegistryClient, may_write: bool) -> Report {
     if !reading::check(&probe, &mut report).await {
         report.note(
             "the other checks",
-            Outcome::LeftOut("they need a registry that answers and accepts the credentials".to_owned()),
+            Outcome::LeftOut("they need a registry that responds and accepts the credentials".to_owned()),
         );
     } else if may_write {
         Box::pin(writing::check(&probe, &mut report)).await;

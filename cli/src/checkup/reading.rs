@@ -40,7 +40,7 @@ pub(super) async fn check(probe: &Probe<'_>, report: &mut Report) -> bool {
         }
     };
     let first = began.elapsed();
-    report.note("reachability", Outcome::Passed(format!("{} answers", probe.urls())));
+    report.note("reachability", Outcome::Passed(format!("{} responds", probe.urls())));
     report.note("TLS", tls(&probe.urls()));
     if let Err(problem) = probe.read(&cheapest(), &response) {
         let is_of_registry = problem.exit == Exit::Denied && problem.code.is_some();
@@ -68,9 +68,9 @@ fn tls(urls: &str) -> Outcome {
 
 async fn credentials(probe: &Probe<'_>) -> Result<Outcome, Problem> {
     Ok(match probe.rights(Action::ReadServer, "").await? {
-        Rights::Unknown => {
-            Outcome::Passed("the registry accepts the request; it is no registrar, so it names no principal".to_owned())
-        }
+        Rights::Unknown => Outcome::Passed(
+            "the registry accepts the request; it is not a registrar, so it names no principal".to_owned(),
+        ),
         Rights::Unchecked => {
             Outcome::Warning("none are needed, so everybody who reaches the URL can change the registry".to_owned())
         }

@@ -23,9 +23,9 @@ use std::time::Instant;
 const LARGE_BYTES: usize = 650_000;
 const WRITERS: usize = 8;
 const ROUNDS: usize = 5;
-const TWO_REGISTRIES: &str = "the front or the region: a cache, a replica or a second registry answers some of the requests, or \
+const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a replica or a second registry serves some of the requests, or \
      REGISTRAR_MAX_STALENESS_SECONDS allows old responses";
-const FRONT_RECODES: &str = "the front: it changes bodies; a REST API needs the binary media type */*";
+const FRONT_RECODES: &str = "the gateway: it changes bodies; a REST API needs the binary media type */*";
 const ROLE: &str =
     "the role: --write needs the role operator on the whole registry, so that it can remove what it writes";
 

@@ -98,7 +98,7 @@ pub struct AuditEvent<'a> {
     /// The id of the key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key_id: Option<Text<'a>>,
-    /// The `operationId` of the call.
+    /// The `operationId` of the request.
     pub operation: Text<'a>,
     /// What happened, such as `registered`.
     pub outcome: Text<'a>,
