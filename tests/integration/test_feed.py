@@ -1,6 +1,7 @@
 """The feed of changes and `registrar watch`: what they show to whom, and when a cursor ends."""
 import json
 import os
+import re
 import signal
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
@@ -9,6 +10,7 @@ import pytest
 
 from released import archive, contents
 from serve.http_client import Http
+from serve.paths import ROOT
 from serve.process import NotReady, Serve, binary, clean_env
 
 ON = {"REGISTRAR_CHANGES": "true"}
@@ -91,6 +93,28 @@ def test_callers_see_what_they_may_read(serve, registrar, tmp_path):
     assert set(read(wire, headers=orders)) == of_orders
     assert set(read(wire, headers=viewer)) == of_subjects
     assert set(read(wire, headers=admin)) == of_subjects | {("keyCreated", None), ("policyChanged", None), ("kekCreated", None)}
+
+
+def test_report_only_lets_no_stranger_turn_the_feed_off(serve, registrar, tmp_path):
+    key = registrar("keys", "create", "--data", tmp_path / "data", "--principal", "someone", "--role", "operator").stdout.strip()
+    wire = Http(serve("--data", tmp_path / "data", "--access", "report-only", env=ON).url)
+    cursor = now(wire)
+    assert wire.put("/x/changes", {"enabled": False}).status == 401
+    register(wire, "a")
+    assert read(wire, cursor) == [("registered", "a")]
+    assert wire.put("/x/changes", {"enabled": False}, headers={"Authorization": f"Bearer {key}"}).status == 200
+
+
+def test_a_filter_refuses_an_unknown_type_and_names_those_of_the_manual(serve, registrar):
+    manual = (ROOT / "docs/security/audit.md").read_text().partition("The outcomes are:")[2].partition("##")[0]
+    outcomes, url = re.findall(r"`(\w+)`", manual), serve(env=ON).url
+    refused = registrar("watch", "--url", url, "--once", "--type", "registerd")
+    assert refused.returncode == 2 and ", ".join(name for name in outcomes if not name.startswith("feed")) in refused.stderr, refused
+    assert registrar("watch", "--url", url, "--once", "--type", "registrar.version*").returncode == 0
+    for page, wrong, valid in [("audit?outcome", "registerd", outcomes), ("versions?language", "AVROO", ["AVRO", "JSON", "PROTOBUF"])]:
+        answer = Http(url).get(f"/ui/{page}={wrong}")
+        assert answer.status == 400 and all(name.encode() in answer.body for name in valid), page
+        assert Http(url).get(f"/ui/{page}={valid[0]}").status == 200
 
 
 def test_a_cursor_ends_when_the_feed_was_off(serve):

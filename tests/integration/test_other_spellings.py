@@ -134,3 +134,6 @@ def test_the_policy_logical_warns(serve, registrar):
     assert "warning" not in Http(url).put("/config/s", {"compatibilityPolicy": "STRICT"}).headers
     done = registrar("config", "--set", "compatibilityPolicy=LOGICAL", "--url", url)
     assert done.returncode == 0 and "warning: The policy LOGICAL is compared as STRICT" in done.stderr
+    # The web UI leads to this page after saving.
+    assert b"compared as STRICT" in Http(url).get("/ui/settings?scope=").body
+    assert b"compared as STRICT" not in Http(url).get("/ui/settings?scope=s").body

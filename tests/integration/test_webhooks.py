@@ -69,6 +69,27 @@ def test_a_filter_takes_subjects_and_types(serve, receiver):
         (":.team:x", "registrar.registered"), ("orders-value", "registrar.registered"), ("orders-value", "registrar.subjectDeleted")]
 
 
+def test_a_pattern_that_names_the_default_context_takes_no_other(serve, registrar, receiver):
+    url = serve(env=hooks(receiver.webhook("a", subjects=[":.:*"]))).url
+    wire = Http(url)
+    for subject in (":.team:x", "x"):
+        register(wire, subject)
+    eventually(lambda: wire.get("/x/changes") and state(wire, "a")["lag"] == 0)
+    assert subjects(receiver.taken("a")) == ["x"]
+    for pattern in (":.:*", ":.:x"):
+        printed = registrar("watch", "--url", url, "--once", "--from", "oldest", "--output", "json", "--subject", pattern).stdout
+        assert subjects(map(json.loads, printed.splitlines())) == ["x"]
+
+
+def test_a_webhook_is_not_shown_as_active_while_the_feed_is_off(serve, receiver):
+    url = serve(env=hooks(receiver.webhook("a"))).url
+    wire = Http(url)
+    assert wire.put("/x/changes", {"enabled": False}).status == 200
+    assert state(wire, "a")["state"] == "FEED_OFF" and b">feed off<" in wire.get("/ui/webhooks").body
+    assert wire.put("/x/changes", {"enabled": True}).status == 200
+    assert state(wire, "a")["state"] == "ACTIVE"
+
+
 def test_a_receiver_that_hangs_holds_up_nobody(serve, receiver):
     released = threading.Event()
     receiver.answer = lambda delivery: 204 if delivery.path == "/quick" or released.wait(60) else None
@@ -95,7 +116,7 @@ def test_dead_letters_outlast_a_kill_and_are_sent_again(serve, registrar, receiv
     server.kill()
     url = serve("--data", tmp_path / "data", env=env).url
     (letter,) = json.loads(registrar("webhooks", "dead-letters", "a", "--url", url, "--output", "json").stdout)
-    assert (letter["change"], letter["error"]) == (first.change, "the receiver answers 307 Temporary Redirect; redirects are not followed")
+    assert (letter["change"], letter["error"]) == (first.change, "the receiver returned 307 Temporary Redirect; redirects are not followed")
     assert registrar("webhooks", "list", "--url", url).stdout.splitlines()[1].split()[:5] == ["a", receiver.url, "ACTIVE", "0", "1"]
     receiver.answer = lambda _: 204
     assert registrar("webhooks", "resend", "a", "--url", url).returncode == 0
@@ -125,7 +146,7 @@ def test_after_410_nothing_is_sent_until_the_web_ui_asks(serve, receiver):
     register(wire, "b")
     eventually(lambda: state(wire, "chat")["lag"] == 2)
     shown = requests.get(f"{url}/ui/webhooks", timeout=60)
-    assert all(words in shown.text for words in (">stopped<", "the receiver answers 410 Gone", "Send again")), shown.text
+    assert all(words in shown.text for words in (">stopped<", "the receiver returned 410 Gone", "Send again")), shown.text
     assert f"{receiver.url}/chat" not in shown.text and len(receiver.deliveries) == 1
     receiver.answer = lambda _: 204
     form = {"name": "chat", "token": re.search(r'name="token" value="([^"]+)"', shown.text)[1]}
@@ -139,8 +160,12 @@ def test_after_410_nothing_is_sent_until_the_web_ui_asks(serve, receiver):
     ({"secrets": ["whsec_c2hvcnQ="]}, "webhook 'a': secrets"),
     ({"url": "ftp://127.0.0.1/hidden"}, "webhook 'a': url"),
     ({"url": "http://user:hidden@127.0.0.1/"}, "webhook 'a': url"),
+    ({"url": "http://127.0.0.1:99999/hidden"}, "webhook 'a': the port"),
     ({"subjects": ["*-value"]}, "not at its end"),
     ({"types": []}, "nothing would be sent"),
+    ({"types": ["registered", "registerd"]}, "'registerd' in types: no change has this type"),
+    ({"types": ["registrar.schema*"]}, "registered, registeredUnchecked, imported"),
+    ({"types": ["feedSwitchedOff"]}, "no change has this type"),
     ({"retrySeconds": [-1]}, "retrySeconds"),
     ({"name": "a/b"}, "the name of webhook 1"),
     ({"subject": "x"}, "unknown field `subject`"),

@@ -7,7 +7,7 @@ use crate::output::{Output, lines, note};
 use clap::Args;
 use registrar_api::{Change, Changes};
 use registrar_client::{RegistryClient, Transport, Whole, calls};
-use registrar_model::NamePattern;
+use registrar_model::{NamePattern, SubjectPattern, outcome_pattern};
 use registrar_server::Signals;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
@@ -33,10 +33,10 @@ pub(crate) struct Watch {
     #[arg(long, value_name = "PLACE", default_value = "now")]
     from: String,
     /// Only changes of this subject; it may end with *, and may be repeated
-    #[arg(long = "subject", value_name = "PATTERN", value_parser = pattern)]
-    subjects: Vec<NamePattern>,
+    #[arg(long = "subject", value_name = "PATTERN", value_parser = SubjectPattern::parse)]
+    subjects: Vec<SubjectPattern>,
     /// Only changes of this type, such as registered; it may end with *, and may be repeated
-    #[arg(long = "type", value_name = "PATTERN", value_parser = type_pattern)]
+    #[arg(long = "type", value_name = "PATTERN", value_parser = outcome_pattern)]
     types: Vec<NamePattern>,
     /// Stop at the end of the feed
     #[arg(long)]
@@ -105,8 +105,9 @@ impl Watch {
     }
 
     fn wants(&self, change: &Change) -> bool {
-        let has = |patterns: &[NamePattern], name| patterns.is_empty() || patterns.iter().any(|one| one.matches(name));
-        has(&self.subjects, change.subject.as_deref().unwrap_or_default()) && has(&self.types, outcome(&change.kind))
+        let (subject, outcome) = (change.subject.as_deref().unwrap_or_default(), outcome(&change.kind));
+        (self.subjects.is_empty() || self.subjects.iter().any(|one| one.matches(subject)))
+            && (self.types.is_empty() || self.types.iter().any(|one| one.matches(outcome)))
     }
 }
 
@@ -122,14 +123,6 @@ pub(crate) fn describe(change: &Change) -> String {
 
 fn outcome(kind: &str) -> &str {
     kind.strip_prefix("registrar.").unwrap_or(kind)
-}
-
-fn pattern(text: &str) -> Result<NamePattern, &'static str> {
-    NamePattern::parse(text).ok_or("a * may stand only at the end")
-}
-
-fn type_pattern(text: &str) -> Result<NamePattern, &'static str> {
-    pattern(outcome(text))
 }
 
 /// `None` if the file does not exist yet. Any other content than a cursor is refused, so that no other file is overwritten.

@@ -4,6 +4,7 @@
 //! every other crate can depend on this one.
 
 mod association;
+mod change_filter;
 mod config;
 mod content;
 mod content_rule;
@@ -22,6 +23,7 @@ mod subject_prefix;
 mod version_state;
 
 pub use association::{ANY_NAME, Association, AssociationType, Lifecycle, Resource, TOPIC, name_fault};
+pub use change_filter::{OUTCOMES, SubjectPattern, outcome_pattern};
 pub use config::{Config, ConfigUpdate, Update};
 pub use content::{Reference, SchemaContent, SchemaType};
 pub use content_rule::{ContentRule, ContentRuleName, ContentRuleType, Severity, SubjectGlob};

@@ -1,6 +1,7 @@
 //! The proxy of a URL, by the variables that curl reads. `hyper-util` parses and matches them.
 
 use http::Uri;
+use http::uri::Authority;
 use hyper_util::client::proxy::matcher::{Intercept, Matcher};
 use std::fmt;
 use std::net::IpAddr;
@@ -62,6 +63,9 @@ impl Proxies {
     }
 
     pub(crate) fn of(&self, url: &Uri) -> Result<Option<&Proxy>, &str> {
+        if has_unreadable_port(url) {
+            return Err("the port of the URL is not a number up to 65535");
+        }
         let proxy = if is_https(url) { &self.https } else { &self.http };
         let proxy = proxy.as_ref().filter(|_| !self.is_exception(url));
         proxy.map(|proxy| proxy.as_ref().map_err(String::as_str)).transpose()
@@ -130,6 +134,12 @@ pub(crate) fn is_https(url: &Uri) -> bool {
 
 fn is_socks(url: &Uri) -> bool {
     url.scheme_str().is_some_and(|scheme| scheme.starts_with("socks"))
+}
+
+/// `Uri` takes such a port for an absent one, so the request would go to the default port.
+fn has_unreadable_port(url: &Uri) -> bool {
+    let ends_with_host = |authority: &Authority| authority.as_str().trim_end_matches(':').ends_with(authority.host());
+    url.port().is_none() && !url.authority().is_none_or(ends_with_host)
 }
 
 pub(crate) fn port_of(url: &Uri) -> u16 {

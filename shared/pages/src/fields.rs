@@ -95,6 +95,16 @@ impl Fields {
         Some(self.text(name)).filter(|text| !text.is_empty())
     }
 
+    /// The value of a filter. An unknown one is refused, since it would match nothing.
+    pub(crate) fn one_of(&self, name: &str, valid: &[&str]) -> Result<Option<&str>, PageError> {
+        match self.given(name) {
+            Some(text) if !valid.contains(&text) => {
+                Err(PageError::invalid(format!("'{name}' is not one of {}.", valid.join(", "))))
+            }
+            given => Ok(given),
+        }
+    }
+
     pub(crate) fn flag(&self, name: &str) -> bool {
         self.text(name) == "true"
     }

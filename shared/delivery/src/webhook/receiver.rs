@@ -3,7 +3,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use http::Uri;
-use registrar_model::NamePattern;
+use registrar_model::{NamePattern, SubjectPattern, outcome_pattern};
 use registrar_store::Effect;
 use ring::hmac;
 use serde::Deserialize;
@@ -32,7 +32,7 @@ pub struct Receiver {
     pub(super) name: String,
     pub(super) url: Uri,
     keys: Vec<hmac::Key>,
-    subjects: Vec<NamePattern>,
+    subjects: Vec<SubjectPattern>,
     outcomes: Vec<NamePattern>,
     /// The pause after each failed attempt. After one more failure the change is given up.
     pub(super) pauses: Vec<Duration>,
@@ -80,8 +80,8 @@ impl Receiver {
             name,
             url,
             keys: keys.ok_or("secrets is not a list of whsec_ and the base64 of 24 to 64 bytes")?,
-            subjects: patterns("subjects", subjects, ":.:")?,
-            outcomes: patterns("types", types, "registrar.")?,
+            subjects: patterns("subjects", subjects, SubjectPattern::parse)?,
+            outcomes: patterns("types", types, outcome_pattern)?,
             pauses: pauses.ok_or("retrySeconds has a pause below 0 or above 7 days")?,
             timeout: Duration::from_secs(timeout.ok_or("timeoutSeconds is not from 1 to 30")?),
         })
@@ -94,8 +94,9 @@ impl Receiver {
     }
 
     pub(super) fn wants(&self, effect: &Effect) -> bool {
-        let has = |patterns: &[NamePattern], name: &str| patterns.iter().any(|pattern| pattern.matches(name));
-        has(&self.outcomes, &effect.outcome) && has(&self.subjects, &effect.subject.to_string())
+        let subject = effect.subject.to_string();
+        self.outcomes.iter().any(|pattern| pattern.matches(&effect.outcome))
+            && self.subjects.iter().any(|pattern| pattern.matches(&subject))
     }
 
     /// The header `webhook-signature` of Standard Webhooks, with one signature for each secret.
@@ -111,17 +112,17 @@ fn key(secret: &str) -> Option<hmac::Key> {
     (24..=64).contains(&bytes.len()).then(|| hmac::Key::new(hmac::HMAC_SHA256, &bytes))
 }
 
-/// An absent list takes everything. `implied` may stand before a pattern, and means nothing there.
-fn patterns(member: &str, texts: Option<Vec<String>>, implied: &str) -> Result<Vec<NamePattern>, String> {
-    let Some(texts) = texts else { return Ok(vec![NamePattern::ALL]) };
+/// An absent list takes everything.
+fn patterns<P>(
+    member: &str,
+    texts: Option<Vec<String>>,
+    parse: fn(&str) -> Result<P, String>,
+) -> Result<Vec<P>, String> {
+    let texts = texts.unwrap_or_else(|| vec!["*".to_owned()]);
     if texts.is_empty() {
         return Err(format!("{member} is empty, so nothing would be sent; leave it out to send everything"));
     }
-    let read = |text: &String| {
-        NamePattern::parse(text.strip_prefix(implied).unwrap_or(text))
-            .ok_or_else(|| format!("'{text}' in {member} has a * that is not at its end"))
-    };
-    texts.iter().map(read).collect()
+    texts.iter().map(|text| parse(text).map_err(|why| format!("'{text}' in {member}: {why}"))).collect()
 }
 
 /// The parser quotes a text that stands in the wrong place, and that may be a secret.

@@ -83,7 +83,8 @@ pub(crate) fn badge(word: &str) -> Markup {
         "live" | "active" | "compatible" | "passed" | "added" | "RUNNING" => "good",
         "deprecated" | "retrying" | "undecided" | "changed" | "warning" | "WARN" | "PAUSED" | "IMPORT" | "READONLY"
         | "READONLY_OVERRIDE" => "warn",
-        "deleted" | "stopped" | "disabled" | "incompatible" | "failed" | "removed" | "ERROR" | "unauthorized" => "bad",
+        "deleted" | "stopped" | "feed off" | "disabled" | "incompatible" | "failed" | "removed" | "ERROR"
+        | "unauthorized" => "bad",
         _ => "plain",
     };
     html! {

@@ -4,13 +4,14 @@ use crate::address::{Address, PageName};
 use crate::api::Listed;
 use crate::api::answers::Event;
 use crate::error::PageError;
-use crate::html::controls::{cursor_pager, hidden_context, long_table, text_field};
+use crate::html::controls::{cursor_pager, hidden_context, long_table, select, text_field};
 use crate::html::notice::badge;
 use crate::html::time::instant;
 use crate::html::{command, cut, links};
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
+use registrar_model::OUTCOMES;
 
 const ROWS: usize = 50;
 /// The route filters by subject alone. For the other filters a page looks at so many events, and shows all that pass.
@@ -28,13 +29,15 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     } else {
         "There are no such events."
     };
+    let outcomes = OUTCOMES.iter().map(|outcome| (*outcome, in_words(outcome)));
+    let outcomes = [("", "All".to_owned())].into_iter().chain(outcomes);
     Ok(page.show(
         "Audit trail",
         &html! {
             form.filters role="search" action=(page.to(PageName::Audit)) {
                 div.grow { (text_field("Subject", "subject", fields.text("subject"))) }
                 (text_field("Principal", "principal", fields.text("principal")))
-                (text_field("Outcome", "outcome", fields.text("outcome")))
+                (select("Outcome", "outcome", fields.text("outcome"), outcomes))
                 (hidden_context(page))
                 button { "Filter" }
             }
@@ -74,7 +77,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
 
 async fn events(page: &Page<'_>) -> Result<Listed<Event>, PageError> {
     let fields = &page.fields;
-    let (principal, outcome) = (fields.given("principal"), fields.given("outcome"));
+    let (principal, outcome) = (fields.given("principal"), fields.one_of("outcome", OUTCOMES)?);
     let list = Address::new("/x/audit").flag("newestFirst", true).with_some("subject", fields.subject().ok());
     let list = list.with_some("from", fields.number::<u64>("until")?).with("cursor", fields.text("cursor"));
     let limit = if principal.or(outcome).is_some() { LOOKED_AT } else { ROWS };

@@ -9,7 +9,7 @@ use crate::html::controls::table;
 use crate::html::{code, cut, links};
 use crate::page::Page;
 use maud::{Markup, html};
-use registrar_model::{ContextName, Subject};
+use registrar_model::{ContextName, Policy, Subject};
 use serde_json::Value;
 
 /// How a member is entered, and whether a configuration that lacks it takes it from the top level.
@@ -111,11 +111,14 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
         shown(page, "Mode", &mode["mode"]),
         source(mode_source.as_ref().map(|(level, _)| level)),
     ];
-    Ok(table(
-        "Settings in force",
-        ["Setting", "Value", "From"],
-        std::iter::once(mode).chain(MEMBERS.iter().filter_map(row)),
-    ))
+    let rows = std::iter::once(mode).chain(MEMBERS.iter().filter_map(row));
+    let is_logical = config["compatibilityPolicy"] == Policy::Logical.name();
+    Ok(html! {
+        @if is_logical {
+            p.notice.warn { "The policy LOGICAL is compared as STRICT; logical types are not checked." }
+        }
+        (table("Settings in force", ["Setting", "Value", "From"], rows))
+    })
 }
 
 fn shown(page: &Page<'_>, label: &str, value: &Value) -> Markup {

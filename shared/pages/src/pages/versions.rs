@@ -16,7 +16,8 @@ use registrar_model::SchemaType;
 const LOOKED_AT: usize = 100;
 
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
-    let (language, state) = (page.fields.text("language"), page.fields.text("state"));
+    let names: Vec<_> = SchemaType::ALL.iter().map(|one| one.name()).collect();
+    let (language, state) = (page.fields.one_of("language", &names)?.unwrap_or_default(), page.fields.text("state"));
     let list = Address::new("/schemas").with("subjectPrefix", ":*:").flag("deleted", !state.is_empty());
     let Listed { mut items, next } = within_limit(page, &list.with("cursor", page.fields.text("cursor"))).await?;
     items.retain(|one| {

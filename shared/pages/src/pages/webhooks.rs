@@ -38,14 +38,14 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
 }
 
 fn row(page: &Page<'_>, webhook: &Webhook) -> [Markup; 6] {
-    let has_failures = webhook.state != "ACTIVE" || webhook.dead_letters > 0;
+    let has_failures = matches!(webhook.state.as_str(), "RETRYING" | "STOPPED") || webhook.dead_letters > 0;
     [
         html! {
             bdi { (webhook.name) }
             p.muted { (cut::line(&webhook.destination)) }
         },
         html! {
-            (badge(&webhook.state.to_lowercase()))
+            (badge(&webhook.state.to_lowercase().replace('_', " ")))
             @if let Some(next) = webhook.next_attempt {
                 p.muted { "Attempt " (webhook.attempts + 1) " at " (instant(next)) }
             }

@@ -8,7 +8,7 @@ use crate::service::call::{Answer, Call, json};
 use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
 use crate::{Access, Limits};
-use registrar_access::Action;
+use registrar_access::{Action, Resource};
 use registrar_api as api;
 use registrar_api::ErrorCode::{CursorGone, Denied, FeedOff};
 use registrar_registry::RegistryError;
@@ -117,6 +117,10 @@ pub(crate) static SWITCH: Route = Route::put(
 
 async fn switch(call: Call) -> Answer {
     let switch: api::FeedSwitch = call.read_own("switchChanges.request")?;
+    if !switch.enabled {
+        // It pauses every exporter, and webhooks lose changes for good.
+        call.registry().insist(Action::UpdateConfig, Resource::Registry)?;
+    }
     call.registry().switch_feed(switch.enabled).await?;
     json(&switch)
 }

@@ -37,10 +37,11 @@ pub(crate) static LIST: Route = Route::get(
 async fn list(call: Call) -> Answer {
     let store = call.registry().store();
     let (all, mut webhooks) = (store.all_progress(WEBHOOK).await?, Vec::new());
-    let latest = store.feed().await?.last.position;
+    let feed = store.feed().await?;
     for (name, progress) in all.into_iter().filter(|(_, progress)| progress.revision > 0) {
         let notes = WebhookNotes::of(&progress).map_err(Failure::Internal)?;
         let state = match notes {
+            _ if !feed.is_on => "FEED_OFF",
             WebhookNotes { is_stopped: true, .. } => "STOPPED",
             WebhookNotes { attempts: 1.., .. } => "RETRYING",
             _ => "ACTIVE",
@@ -50,7 +51,8 @@ async fn list(call: Call) -> Answer {
             name,
             destination: notes.destination,
             state: state.to_owned(),
-            lag: FeedCursor::parse(&notes.cursor).map_or(0, |cursor| latest.saturating_sub(cursor.position)),
+            lag: FeedCursor::parse(&notes.cursor)
+                .map_or(0, |cursor| feed.last.position.saturating_sub(cursor.position)),
             attempts: notes.attempts,
             next_attempt: notes.next_attempt,
             last_success: notes.last_success,

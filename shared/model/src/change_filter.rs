@@ -1,0 +1,88 @@
+//! What a change can be, and the patterns by which webhooks and `registrar watch` choose changes.
+
+use crate::NamePattern;
+
+/// What can happen to a registry: the outcomes of audit events, and after `registrar.` the types of changes.
+pub const OUTCOMES: &[&str] = &[
+    "registered",
+    "registeredUnchecked",
+    "imported",
+    "clearedForImport",
+    "versionDeleted",
+    "versionDeletedPermanently",
+    "versionUndeleted",
+    "versionDeprecated",
+    "versionDisabled",
+    "versionEnabled",
+    "subjectDeleted",
+    "subjectDeletedPermanently",
+    "associationsChanged",
+    "associationsDeleted",
+    "draftCreated",
+    "draftDiscarded",
+    "draftApproved",
+    "configChanged",
+    "configDeleted",
+    "modeChanged",
+    "modeDeleted",
+    "contextDescribed",
+    "contextDeleted",
+    "contentRuleChanged",
+    "contentRuleDeleted",
+    "kekCreated",
+    "kekChanged",
+    "kekDeleted",
+    "kekDeletedPermanently",
+    "kekUndeleted",
+    "dekCreated",
+    "dekRewrapped",
+    "dekDeleted",
+    "dekDeletedPermanently",
+    "dekUndeleted",
+    "exporterCreated",
+    "exporterChanged",
+    "exporterPaused",
+    "exporterResumed",
+    "exporterReset",
+    "exporterDeleted",
+    "keyCreated",
+    "keyRotated",
+    "keyRevoked",
+    "keyRestored",
+    "keysExported",
+    "policyChanged",
+    "feedSwitchedOn",
+    "feedSwitchedOff",
+    "webhookResent",
+    "webhookForgotten",
+];
+
+/// Reads a pattern for outcomes, which may begin with `registrar.`. One that no change can match is refused.
+pub fn outcome_pattern(text: &str) -> Result<NamePattern, String> {
+    // The switch of the feed is no change of the feed that it begins or ends.
+    let types: Vec<_> = OUTCOMES.iter().copied().filter(|outcome| !outcome.starts_with("feedSwitched")).collect();
+    NamePattern::parse(text.strip_prefix("registrar.").unwrap_or(text))
+        .filter(|pattern| types.iter().any(|name| pattern.matches(name)))
+        .ok_or_else(|| format!("no change has this type; give one of these, or a prefix and *: {}", types.join(", ")))
+}
+
+/// A qualified subject, or a prefix of such. `*` covers all contexts, and `:.:*` only the default one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SubjectPattern {
+    names: NamePattern,
+    names_default_context: bool,
+}
+
+impl SubjectPattern {
+    /// Reads a subject that may end with `*`.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let name = text.strip_prefix(":.:");
+        let names = NamePattern::parse(name.unwrap_or(text)).ok_or("it has a * that is not at its end")?;
+        Ok(Self { names, names_default_context: name.is_some() })
+    }
+
+    /// Whether it covers a subject, written as responses have it.
+    pub fn matches(&self, subject: &str) -> bool {
+        self.names.matches(subject) && !(self.names_default_context && subject.starts_with(":."))
+    }
+}
