@@ -60,6 +60,30 @@ def test_subjects_are_chosen_and_renamed_and_contexts_mapped(pair, members, oute
     assert destination.versions()[f":{outer}:x.base", 1]["state"] == "DEPRECATED"
 
 
+def test_a_subject_that_is_taken_off_the_list_is_left_alone_unless_a_listed_one_refers_to_it(pair):
+    source, destination = pair
+    source.register("base", record("Base"))
+    source.register("middle", record("Middle", "Base"), references=[reference("Base", "base")])
+    source.register("orders", record("Order", "Middle"), references=[reference("Middle", "middle")])
+    source.register("grades", record("Grade"))
+    source.register("wages", record("Wage", "Grade"), references=[reference("Grade", "grades")])
+    source.register("moved", "int")
+    source.export(destination.url)
+    source.settle()
+    before = destination.versions()
+    source.do("PUT", "/exporters/copy/pause")
+    source.do("PUT", "/exporters/copy", {"subjects": ["orders"]})
+    source.do("DELETE", "/subjects/moved")
+    source.do("DELETE", "/subjects/moved?permanent=true")
+    source.do("PUT", "/exporters/copy/resume")
+    source.settle()
+    source.register("grades", record("Grade") | {"doc": "second"})
+    source.do("DELETE", "/subjects/wages")
+    source.do("POST", "/subjects/base/versions/1/deprecate", {})
+    source.settle()
+    assert destination.versions() == before | {("base", 1): source.versions()["base", 1]}
+
+
 @pytest.mark.parametrize(("theirs", "why"), [("orders", "orders: "), ("another", "id 1")])
 def test_a_conflict_pauses_with_its_reason_and_overwrites_nothing(pair, theirs, why):
     source, destination = pair

@@ -60,7 +60,8 @@ impl TokenSource {
         let answer = answer.map_err(|why| fail(Exit::Unavailable, &reason(&why)))?;
         let (status, body) = (answer.status(), serde_json::from_slice::<Value>(answer.body()).unwrap_or_default());
         let Some(text) = body["access_token"].as_str() else {
-            let exit = if status.is_server_error() { Exit::Unavailable } else { Exit::Denied };
+            let passes = status.is_server_error() || matches!(status.as_u16(), 408 | 429);
+            let exit = if passes { Exit::Unavailable } else { Exit::Denied };
             let proxy =
                 answer.extensions().get().map(|ViaProxy(proxy)| format!(", through {proxy}")).unwrap_or_default();
             return Err(fail(exit, &format!("{status}, error {}{proxy}", plain(&body["error"]))));

@@ -10,6 +10,7 @@ use registrar_registry::{EXPORTER_TOKEN_URL, Registry};
 use registrar_store::{Deadline, ExporterItem, Store, TimeLimit};
 use registrar_transfer::{Api, Workers};
 use std::num::NonZeroU16;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 const WORKERS: Workers = Workers(NonZeroU16::MIN.saturating_add(7));
@@ -36,8 +37,29 @@ pub(crate) fn source(registry: &Registry) -> Api {
     Api::new(RegistryClient::InProcess(Box::new(Own(service(registry.without_aliases(), options)))), WORKERS)
 }
 
+/// The client for the destination of one revision of an exporter. It outlasts a worker, or each change would ask for an OAuth token.
+#[derive(Default)]
+pub(crate) struct KeptDestination(Mutex<Option<(u64, Arc<Api>)>>);
+
+impl KeptDestination {
+    pub(crate) fn of(
+        &self,
+        registry: &Registry,
+        exporter: &ExporterItem,
+        https: &HttpsClient,
+    ) -> Result<Arc<Api>, String> {
+        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let api = match kept.take() {
+            Some((revision, api)) if revision == exporter.revision => api,
+            _ => Arc::new(destination(registry, exporter, https)?),
+        };
+        *kept = Some((exporter.revision, Arc::clone(&api)));
+        Ok(api)
+    }
+}
+
 /// The list of destinations is checked again here, since the operator may have shortened it.
-pub(crate) fn destination(registry: &Registry, exporter: &ExporterItem, https: &HttpsClient) -> Result<Api, String> {
+fn destination(registry: &Registry, exporter: &ExporterItem, https: &HttpsClient) -> Result<Api, String> {
     let urls = registry.settings().exporter_destinations.check(exporter)?;
     let urls = urls.into_iter().map(|url| checked(url, https)).collect::<Result<Vec<_>, _>>()?;
     let mut headers = HeaderMap::new();

@@ -6,9 +6,10 @@ use crate::naming::Naming;
 use http::Method;
 use registrar_client::{Call, Exit, Failure, Transport, calls, next_query};
 use registrar_model::Subject;
-use registrar_store::{ExporterProgress, ExporterScan, FeedCursor, FeedError};
-use registrar_transfer::{Api, SubjectCopy};
+use registrar_store::{ExporterProgress, ExporterScan, FeedCursor, FeedError, StoreError};
+use registrar_transfer::{Api, MarkStore, Marks, SubjectCopy};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// The subjects of one step, and the changes that it reads.
 const BATCH: usize = 50;
@@ -24,7 +25,7 @@ type Conflicts = BTreeMap<Subject, String>;
 /// A failure of the kind [`Exit::Unavailable`] is repeated later. Any other pauses the exporter.
 pub(crate) struct Step<'a> {
     pub(crate) source: Api,
-    pub(crate) destination: Api,
+    pub(crate) destination: Arc<Api>,
     pub(crate) naming: Naming,
     pub(crate) marks: TableMarks<'a>,
 }
@@ -79,23 +80,51 @@ impl Step<'_> {
         Ok(names.iter().map(|name| Subject::parse(name)).filter(|subject| self.naming.selects(subject)).collect())
     }
 
-    /// Returns copied subjects that the list has not brought: permanently deleted ones, and those that were only referred to.
+    /// Returns copied subjects that the list has not brought: permanently deleted ones, and those that are only referred to. A subject
+    /// that is neither selected nor referred to loses its marks, so that its copy stays as it is.
     async fn vanished(&self, after: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Failure> {
-        let store = fresh(self.marks.store);
-        let (copied, next) = store.exported_subjects(self.marks.instance, after, BATCH).await.map_err(unavailable)?;
+        let store = || fresh(self.marks.store);
+        let (copied, next) = store().exported_subjects(self.marks.instance, after, BATCH).await.map_err(unavailable)?;
         progress.scan = next.map(ExporterScan::Copied);
         let mut subjects = BTreeSet::new();
         for subject in copied {
-            if !self.naming.selects(&subject) || store.head(&subject).await.map_err(unavailable)?.total == 0 {
+            if self.naming.selects(&subject) {
+                if store().head(&subject).await.map_err(unavailable)?.total == 0 {
+                    subjects.insert(subject);
+                }
+            } else if self.is_referred_to(&subject).await.map_err(unavailable)? {
                 subjects.insert(subject);
+            } else {
+                self.marks.save(&subject, &self.marks.load(&subject).await?, &Marks::new()).await?;
             }
         }
         Ok(subjects)
     }
 
+    /// Whether a selected subject refers to this one, directly or through others.
+    async fn is_referred_to(&self, subject: &Subject) -> Result<bool, StoreError> {
+        let store = || fresh(self.marks.store);
+        let (mut seen, mut open) = (BTreeSet::from([subject.clone()]), vec![(subject.clone(), None)]);
+        while let Some((target, after)) = open.pop() {
+            let pins = store().pins(&target, None, after, BATCH).await?;
+            open.extend(pins.last().filter(|_| pins.len() >= BATCH).map(|last| (target, Some(last.key.clone()))));
+            for pin in pins {
+                // A pin may outlast its reference.
+                if seen.contains(&pin.subject) || store().versions_with(&pin.subject, pin.key.id).await?.is_empty() {
+                    continue;
+                }
+                if self.naming.selects(&pin.subject) {
+                    return Ok(true);
+                }
+                seen.insert(pin.subject.clone());
+                open.push((pin.subject, None));
+            }
+        }
+        Ok(false)
+    }
+
     /// A subject that was copied because another refers to it is followed as well.
     async fn relevant(&self, changed: BTreeSet<Subject>) -> Result<BTreeSet<Subject>, Failure> {
-        use registrar_transfer::MarkStore;
         let mut subjects = BTreeSet::new();
         for subject in changed.into_iter().filter(|subject| !subject.is_context()) {
             if self.naming.selects(&subject) || !self.marks.load(&subject).await?.is_empty() {

@@ -1,5 +1,6 @@
 //! Gives each exporter that has work a thread of its own, so that a slow destination delays no other and parsing delays no request.
 
+use crate::clients::KeptDestination;
 use crate::worker::{Ground, LEASES, due};
 use futures_util::future::BoxFuture;
 use registrar_delivery::{Consumer, Lease, Next};
@@ -34,6 +35,7 @@ pub struct Exporters {
 /// What this process knows of one exporter.
 struct Slot {
     lease: Arc<Lease>,
+    destination: Arc<KeptDestination>,
     /// Gives the outcome of the worker, if one is at work. Dropping it stops the worker.
     worker: Option<oneshot::Receiver<Result<bool, String>>>,
     not_before: Instant,
@@ -87,20 +89,20 @@ impl Exporters {
 
     fn slot(&self, instance: u64) -> Slot {
         let lease = Lease::new(LEASES, &instance.to_string(), self.ground.is_alone);
-        Slot { lease: lease.into(), worker: None, not_before: Instant::now() }
+        Slot { lease: lease.into(), destination: Arc::default(), worker: None, not_before: Instant::now() }
     }
 
     /// The futures of the import cannot move between threads, so a worker is no task.
     fn start(&self, exporter: &ExporterItem, slot: &mut Slot) {
         let (ground, lease, runtime) = (Arc::clone(&self.ground), Arc::clone(&slot.lease), Handle::current());
-        let (name, instance) = (exporter.name.clone(), exporter.instance);
+        let (name, instance, destination) = (exporter.name.clone(), exporter.instance, Arc::clone(&slot.destination));
         let (mut sender, receiver) = oneshot::channel();
         let work = move || {
             let outcome = runtime.block_on(async {
                 tokio::select! {
                     biased;
                     () = sender.closed() => Ok(true),
-                    outcome = Box::pin(ground.work(&name, instance, &lease)) => outcome,
+                    outcome = Box::pin(ground.work(&name, instance, &lease, &destination)) => outcome,
                 }
             });
             // Nobody listens if the process ends.

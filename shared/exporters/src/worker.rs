@@ -1,6 +1,6 @@
 //! The work on one exporter: under its lease, step after step, each saved before the next.
 
-use crate::clients::{self, fresh};
+use crate::clients::{self, KeptDestination, fresh};
 use crate::marks::TableMarks;
 use crate::naming::Naming;
 use crate::step::Step;
@@ -50,9 +50,15 @@ impl Ground {
     }
 
     /// Returns `false` if another process works on the exporter.
-    pub(crate) async fn work(&self, name: &str, instance: u64, lease: &Lease) -> Result<bool, String> {
+    pub(crate) async fn work(
+        &self,
+        name: &str,
+        instance: u64,
+        lease: &Lease,
+        kept: &KeptDestination,
+    ) -> Result<bool, String> {
         if self.is_alone {
-            return self.steps(name, instance).await.map_err(|error| error.to_string());
+            return self.steps(name, instance, kept).await.map_err(|error| error.to_string());
         }
         let mut held = self.store().progress(LEASES, &instance.to_string()).await.map_err(|error| error.to_string())?;
         if !lease.take(&self.store(), &mut held).await? {
@@ -61,7 +67,7 @@ impl Ground {
         let outcome = tokio::select! {
             biased;
             lost = self.keep(lease, &mut held) => return lost.map(|()| false),
-            outcome = self.steps(name, instance) => outcome,
+            outcome = self.steps(name, instance, kept) => outcome,
         };
         lease.release(&self.store(), &mut held).await?;
         outcome.map_err(|error| error.to_string())
@@ -78,7 +84,7 @@ impl Ground {
     }
 
     /// The exporter is read before each step, so a pause takes effect after the step that has begun.
-    async fn steps(&self, name: &str, instance: u64) -> Result<bool, StoreError> {
+    async fn steps(&self, name: &str, instance: u64, kept: &KeptDestination) -> Result<bool, StoreError> {
         let (began, mut progress) = (Instant::now(), self.store().exporter_progress(instance).await?);
         let mut prepared = None;
         while began.elapsed() < TURN {
@@ -89,7 +95,7 @@ impl Ground {
             }
             let (revision, step) = match prepared.take() {
                 Some((revision, step)) if revision == exporter.revision => (revision, step),
-                _ => (exporter.revision, self.prepare(&exporter)),
+                _ => (exporter.revision, self.prepare(&exporter, kept)),
             };
             progress = self.advanced(&exporter, &step, progress).await;
             if !self.store().save_exporter_progress(&mut progress).await? {
@@ -100,12 +106,12 @@ impl Ground {
         Ok(true)
     }
 
-    fn prepare(&self, exporter: &ExporterItem) -> Result<Step<'_>, Failure> {
+    fn prepare(&self, exporter: &ExporterItem, kept: &KeptDestination) -> Result<Step<'_>, Failure> {
         let naming = Naming::of(exporter, &self.cluster_id)?;
         let place = format!("{} {}", exporter.setting(EXPORTER_URL).unwrap_or_default(), naming.fingerprint());
         Ok(Step {
             source: clients::source(&self.registry),
-            destination: clients::destination(&self.registry, exporter, &self.https)?,
+            destination: kept.of(&self.registry, exporter, &self.https)?,
             naming,
             marks: TableMarks { store: self.registry.store(), instance: exporter.instance, place },
         })

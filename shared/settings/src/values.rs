@@ -58,7 +58,8 @@ pub struct SettingError {
 impl SettingError {
     fn new(setting: &dyn Declared, given: &Given, why: Why) -> Self {
         let about = setting.about();
-        let value = if about.is_secret { "…".to_owned() } else { given.text.clone() };
+        let may_have_password = given.text.split_once("://").is_some_and(|(_, rest)| rest.contains('@'));
+        let value = if about.is_secret || may_have_password { "…".to_owned() } else { given.text.clone() };
         Self { name: about.name, label: given.origin.label(about), value, values: setting.valid_values(), why }
     }
 }

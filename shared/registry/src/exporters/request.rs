@@ -113,7 +113,13 @@ fn check_kept_secrets(old: &ExporterItem, new: &ExporterItem) -> Result<(), Regi
 fn check_credentials(exporter: &ExporterItem) -> Result<(), String> {
     let given = |name| exporter.setting(name).filter(|value| !value.is_empty());
     let needed: &[&str] = match given("bearer.auth.credentials.source") {
-        None => &[],
+        None => {
+            let has = |name: &&str| matches!(exporter.config.get(*name), Some(ExporterValue::Secret(_)));
+            if let Some(unused) = ["bearer.auth.token", "bearer.auth.client.secret"].into_iter().find(has) {
+                return Err(format!("{unused} needs bearer.auth.credentials.source"));
+            }
+            &[]
+        }
         Some("STATIC_TOKEN") => &["bearer.auth.token"],
         Some("OAUTHBEARER") => &[EXPORTER_TOKEN_URL, "bearer.auth.client.id", "bearer.auth.client.secret"],
         Some(_) => return Err("bearer.auth.credentials.source must be STATIC_TOKEN or OAUTHBEARER".to_owned()),
