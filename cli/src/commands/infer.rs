@@ -54,6 +54,9 @@ pub(crate) struct Infer {
     /// Start from the latest version of this subject, and add new fields as optional ones
     #[arg(long, value_name = "SUBJECT", conflicts_with_all = ["language", "name"])]
     extend: Option<String>,
+    /// The Protobuf message that the samples are [default: the first of the schema]
+    #[arg(long, value_name = "NAME", requires = "extend", conflicts_with = "columns")]
+    message_type: Option<String>,
     /// Register the schema, unless the subject has an equal one [default: the subject of --extend]
     #[arg(long, value_name = "SUBJECT")]
     #[expect(clippy::option_option, reason = "clap's type for a flag whose value may be left out")]
@@ -132,13 +135,15 @@ impl Infer {
         let Whole { typed, mut json }: Whole<SchemaString<'static>> =
             client.schema(calls::version(subject, "latest").read_as()).await?;
         let language = &typed.schema_type;
-        let schema_type =
-            SchemaType::parse(language).filter(|&known| known != SchemaType::Protobuf).ok_or_else(|| {
-                unfit(format_args!("{subject} is {language}, and only Avro and JSON Schema can be extended"))
-            })?;
+        let schema_type = SchemaType::parse(language)
+            .ok_or_else(|| unfit(format_args!("{subject} is {language}, which cannot be extended")))?;
         let latest = LatestSchema { schema_type, text: &typed.schema };
         let extended = match &self.columns {
             Some(file) => latest.with_table(&self.table(file, "Column")?),
+            None if schema_type == SchemaType::Protobuf || self.message_type.is_some() => {
+                let referenced = client.referenced_texts(Some(subject), typed.references).await?;
+                latest.with_messages(&self.samples(SchemaType::Avro)?, &referenced, self.message_type.as_deref())
+            }
             None => latest.with_samples(&self.samples(schema_type)?),
         };
         let extended = extended.map_err(|error| unfit(format_args!("{subject}: {error}")))?;

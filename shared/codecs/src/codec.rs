@@ -71,6 +71,10 @@ impl Codec {
         .map(Self)
     }
 
+    pub(crate) fn as_protobuf(&self) -> Option<&ProtobufCodec> {
+        if let Language::Protobuf(codec) = &self.0 { Some(codec) } else { None }
+    }
+
     /// Encodes a value that fits the schema. `message_type` names a Protobuf message, with or without its package; if it is
     /// `None`, the first of the file is meant.
     pub fn encode(&self, value: &Value, message_type: Option<&str>) -> Result<Encoded> {

@@ -23,6 +23,8 @@ pub(crate) enum Cause {
     CutOff,
     Syntax,
     AvroJson,
+    /// A decimal that may be in Avro's standard form. Another branch of a union may still take the value.
+    DecimalBytes,
 }
 
 impl CodecError {
@@ -38,6 +40,11 @@ impl CodecError {
 
     /// Whether the value would be read if [`JsonOptions::avro_json`](crate::JsonOptions::avro_json) were chosen.
     pub fn needs_avro_json(&self) -> bool {
+        matches!(self.cause, Cause::AvroJson | Cause::DecimalBytes)
+    }
+
+    /// Whether no other reading of the value may be tried before the form is chosen.
+    pub(crate) fn is_undecided(&self) -> bool {
         self.cause == Cause::AvroJson
     }
 

@@ -85,7 +85,9 @@ impl<'a> Encoder<'a> {
                 return Err(CodecError::new("a decimal of more than 15 digits must be a string, or be given as text"));
             }
             (Some(decimal), Json::Number(number)) => decimal.parse(&number.text, size)?,
-            (Some(decimal), Json::String(text)) => decimal.parse(text, size)?,
+            (Some(decimal), Json::String(text)) => {
+                decimal.parse(text, size).map_err(|error| self.explained(error, decimal, text, size))?
+            }
             _ => (value.as_str().and_then(latin1))
                 .filter(|bytes| size.is_none_or(|size| size == bytes.len()))
                 .ok_or_else(|| value.is_not(&of.name))?,
@@ -98,6 +100,17 @@ impl<'a> Encoder<'a> {
         }
         self.out.extend_from_slice(&bytes);
         Ok(())
+    }
+
+    /// Says so if a text that is no number has the bytes of a decimal.
+    #[cold]
+    fn explained(&self, error: CodecError, decimal: Decimal, text: &str, size: Option<usize>) -> CodecError {
+        let fits = |bytes: Vec<u8>| size.is_none_or(|size| size == bytes.len()) && decimal.check(&bytes).is_ok();
+        let is_open = self.form == Form::Unchosen && (1..=size.unwrap_or(decimal.precision) * 2).contains(&text.len());
+        if is_open && Digits::parse(text).is_none() && latin1(text).is_some_and(fits) {
+            return error.prefixed("the value fits only in Avro's standard JSON form").caused(Cause::DecimalBytes);
+        }
+        error
     }
 
     fn array(&mut self, of: TypeId, items: &[Json<'_>], depth: usize) -> Result<()> {
@@ -180,7 +193,7 @@ impl<'a> Encoder<'a> {
                         .filter(|_| may_differ)
                         .map_or(Ok(()), |other| self.compare(union, other, start, depth));
                 }
-                Err(error) if self.tally.is_over() || error.needs_avro_json() => return Err(error),
+                Err(error) if self.tally.is_over() || error.is_undecided() => return Err(error),
                 Err(error) => {
                     // Of two errors that came equally far, that of the wrapper says more.
                     let reach = error.depth() + usize::from(!std::ptr::eq(content, value));

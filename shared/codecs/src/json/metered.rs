@@ -2,13 +2,15 @@
 //!
 //! `jsonschema` has no way to end a check early. So the view unwinds when the steps are used up. That runs no panic hook.
 
+use super::exact;
 use crate::limits::BYTES_PER_VALUE;
 use crate::text::{Digits, Json as Tree, Member, Number};
 use jsonschema::JsonType;
-use jsonschema::json::{Array, Json, JsonNumber, Node, NodeIdentity, Object, cmp, unique};
+use jsonschema::json::{Array, Json, JsonNumber, Node, NodeIdentity, Object, cmp};
 use serde_json::Value;
 use std::borrow::Cow;
 use std::cell::Cell;
+use std::collections::HashSet;
 use std::iter::Map;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::slice::Iter;
@@ -61,7 +63,13 @@ fn step_through(value: &Tree<'_>) {
     value.children().for_each(step_through);
 }
 
-/// Returns the value with the nearest doubles, which is how the library has the numbers of the schema.
+/// Returns what [`exact::comparable`] does, and takes the steps for that.
+pub(super) fn comparable(value: &Tree<'_>) -> Value {
+    step_through(value);
+    exact::comparable(value, false)
+}
+
+/// Returns the value with the nearest doubles, which is how the library keeps it in an error.
 fn rounded(value: &Tree<'_>) -> Value {
     step_through(value);
     value.to_value(|number| Some(nearest(number))).unwrap_or_default()
@@ -236,7 +244,8 @@ impl<'a> Array<'a, MeteredJson> for Metered<&'a [Tree<'a>]> {
     }
 
     fn is_unique(&self) -> bool {
-        unique::is_unique(&self.0.iter().map(rounded).collect::<Vec<_>>())
+        let mut seen = HashSet::new();
+        self.0.iter().all(|item| seen.insert(comparable(item)))
     }
 
     fn elements(&self) -> Self::ElementsIter {

@@ -1,5 +1,6 @@
 //! JSON Schema: the message is the JSON text, and `jsonschema` checks it in both directions.
 
+mod exact;
 mod example;
 mod expansion;
 mod metered;
@@ -9,7 +10,7 @@ mod spelling;
 use crate::error::{CodecError, Result};
 use crate::limits::{VALUE_STACK_BYTES, check_length, on_deep_stack, schema_json, with_stack};
 use crate::text::print::{self, Audience};
-use crate::text::{self, Json};
+use crate::text::{self, Json, Number, numbers};
 use jsonschema::{Draft, PatternOptions, Registry, RegistryBuilder, Retrieve, Uri, ValidationError, Validator};
 use metered::{Metered, MeteredJson};
 use pattern::{Backtracking, Patterns};
@@ -53,8 +54,8 @@ impl JsonCodec {
         if values > MAX_SCHEMA_VALUES {
             return Err(CodecError::of_schema(format_args!("it has more than {MAX_SCHEMA_VALUES} values")));
         }
-        let schema = document(text)?;
-        expansion::check(&registry(&schema, references)?, BASE)?;
+        let schema = exact_document(text)?;
+        expansion::check(&registry(&schema, references, exact_document)?, BASE)?;
         let mut patterns = patterns(&schema, references).map_err(CodecError::of_schema)?;
         let (name_weight, name_patterns) =
             (1 + patterns.name_states / 2, std::mem::take(&mut patterns.backtracking_names));
@@ -63,12 +64,18 @@ impl JsonCodec {
         let options = jsonschema::options_for::<MeteredJson>()
             .with_draft(Draft::Draft7.detect(&schema))
             .with_base_uri(BASE)
-            .with_retriever(References([references, &[entry]].concat()))
+            .with_retriever(References { texts: [references, &[entry]].concat(), read: exact_document })
             .should_validate_formats(false)
             .with_keyword("pattern", move |_, pattern, _| {
                 let keyword = patterns.lock().unwrap_or_else(PoisonError::into_inner).keyword(pattern);
                 Ok(Box::new(keyword.map_err(|error| ValidationError::custom(error.to_string()))?))
-            });
+            })
+            .with_keyword("multipleOf", |_, divisor, _| exact::multiple_of(divisor))
+            .with_keyword(exact::CONST, |_, values, _| exact::one_of(values))
+            .with_keyword(exact::ENUM, |_, values, _| exact::one_of(values));
+        let options = exact::BOUNDS.into_iter().fold(options, |options, keyword| {
+            options.with_keyword(keyword, move |parent, limit, _| exact::bound(keyword, parent, limit))
+        });
         // The second engine backtracks without counting steps, so `check` tries its searches first.
         let options = if name_patterns.is_empty() {
             options.with_pattern_options(PatternOptions::regex().dfa_size_limit(pattern::DFA_BYTES))
@@ -158,9 +165,19 @@ fn document(text: &str) -> Result<Value> {
     Ok(schema)
 }
 
+/// Reads a schema for the validator, with all digits of the numbers that it compares.
+fn exact_document(text: &str) -> Result<Value> {
+    let would_round = |number: &str| text::exact(&Number { text: number.into(), is_rounded: false }).is_none();
+    let mut schema = document(&numbers::quoted(text, would_round))?;
+    let has_const = Draft::Draft7.detect(&schema) != Draft::Draft4;
+    exact::take_over(&mut schema, has_const);
+    Ok(schema)
+}
+
 /// Returns the schema at [`BASE`], with the documents that it refers to.
-fn registry<'a>(schema: &'a Value, references: &[NamedText]) -> Result<Registry<'a>> {
-    let builder = Registry::new().draft(Draft::Draft7.detect(schema)).retriever(References(references.to_vec()));
+fn registry<'a>(schema: &'a Value, references: &[NamedText], read: ReadDocument) -> Result<Registry<'a>> {
+    let builder =
+        Registry::new().draft(Draft::Draft7.detect(schema)).retriever(References { texts: references.to_vec(), read });
     builder.add(BASE, schema).and_then(RegistryBuilder::prepare).map_err(CodecError::of_schema)
 }
 
@@ -169,7 +186,7 @@ fn patterns(schema: &Value, references: &[NamedText]) -> Result<Patterns> {
     let mut patterns = Patterns::new();
     patterns.admit_names(schema)?;
     // A reference that cannot be read is refused when a `$ref` leads to it.
-    for json in references.iter().filter_map(|reference| document(&reference.text).ok()) {
+    for json in references.iter().filter_map(|reference| exact_document(&reference.text).ok()) {
         patterns.admit_names(&json)?;
     }
     Ok(patterns)
@@ -189,8 +206,13 @@ fn explained(error: &ValidationError<'_>) -> CodecError {
     path.strip_prefix('/').into_iter().fold(CodecError::new(error.masked()), CodecError::within)
 }
 
+type ReadDocument = fn(&str) -> Result<Value>;
+
 /// The only documents that a `$ref` can reach: no file and no network.
-struct References(Vec<NamedText>);
+struct References {
+    texts: Vec<NamedText>,
+    read: ReadDocument,
+}
 
 impl Retrieve for References {
     /// The library has resolved the name against the referrer's `$id`, so the longest name at the end of `uri` is meant.
@@ -206,7 +228,7 @@ impl Retrieve for References {
             let name = reference.name.trim_start_matches(['.', '/']).trim_end_matches('#');
             uri.as_str().strip_suffix(name).filter(|base| base.is_empty() || base.ends_with('/')).map(str::len)
         };
-        let found = self.0.iter().filter_map(|reference| Some((unmatched(reference)?, &reference.text))).min();
-        Ok(document(found.ok_or("it is not among the references")?.1)?)
+        let found = self.texts.iter().filter_map(|reference| Some((unmatched(reference)?, &reference.text))).min();
+        Ok((self.read)(found.ok_or("it is not among the references")?.1)?)
     }
 }

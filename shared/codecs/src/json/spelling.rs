@@ -7,9 +7,9 @@ use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 
 /// Keywords whose values are data.
-const DATA: [&str; 4] = ["const", "default", "enum", "examples"];
+pub(super) const DATA: [&str; 4] = ["const", "default", "enum", "examples"];
 /// Keywords whose members are schemas by name.
-const NAMED: [&str; 6] =
+pub(super) const NAMED: [&str; 6] =
     ["$defs", "definitions", "dependencies", "dependentSchemas", "patternProperties", "properties"];
 
 /// Rewrites a schema, or a list of schemas, with all below it. `is_in_urn` says that the id around it has no path.

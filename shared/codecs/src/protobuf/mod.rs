@@ -6,7 +6,7 @@ mod descriptors;
 mod encode;
 mod example;
 mod indexes;
-mod plan;
+pub(crate) mod plan;
 mod well_known;
 mod wire;
 
@@ -52,6 +52,10 @@ impl ProtobufCodec {
         let mut sorted: Vec<_> = indexes.keys().copied().collect();
         sorted.sort_by_cached_key(|id| name_by_protoc(&plan.messages[*id]));
         Ok(Self { plan, file, indexes, sorted })
+    }
+
+    pub(crate) fn plan(&self) -> &Plan {
+        &self.plan
     }
 
     pub(crate) fn encode(&self, value: &Json<'_>, message_type: Option<&str>) -> Result<Encoded> {
@@ -120,7 +124,7 @@ impl ProtobufCodec {
     }
 
     /// Finds a message of the file itself: indexes cannot name an imported one.
-    fn named(&self, name: Option<&str>) -> Result<MessageId> {
+    pub(crate) fn named(&self, name: Option<&str>) -> Result<MessageId> {
         let Some(name) = name else {
             return self.file.messages.first().copied().ok_or_else(|| CodecError::of_schema("it has no message"));
         };

@@ -4,32 +4,32 @@ use super::wire::{FIXED32, FIXED64, SIZED, VARINT};
 use std::collections::HashMap;
 
 /// The position of a message in its plan.
-pub(super) type MessageId = usize;
+pub(crate) type MessageId = usize;
 
 #[derive(Default)]
-pub(super) struct Plan {
-    pub(super) messages: Vec<Message>,
-    pub(super) enums: Vec<Enum>,
+pub(crate) struct Plan {
+    pub(crate) messages: Vec<Message>,
+    pub(crate) enums: Vec<Enum>,
     /// Messages and enums by their full names.
-    pub(super) types: HashMap<String, Kind>,
+    pub(crate) types: HashMap<String, Kind>,
 }
 
 #[derive(Default)]
-pub(super) struct Message {
-    pub(super) name: String,
+pub(crate) struct Message {
+    pub(crate) name: String,
     /// With its extensions, in the order of their numbers.
-    pub(super) fields: Vec<Field>,
+    pub(crate) fields: Vec<Field>,
     /// By each name that JSON may have for a field.
-    pub(super) positions: HashMap<String, usize>,
-    pub(super) nested: Vec<MessageId>,
-    pub(super) is_map_entry: bool,
-    pub(super) required: Vec<usize>,
-    pub(super) special: Option<Special>,
+    pub(crate) positions: HashMap<String, usize>,
+    pub(crate) nested: Vec<MessageId>,
+    pub(crate) is_map_entry: bool,
+    pub(crate) required: Vec<usize>,
+    pub(crate) special: Option<Special>,
 }
 
 /// The well-known types that have a JSON form of their own.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Special {
+pub(crate) enum Special {
     Any,
     Timestamp,
     Duration,
@@ -39,22 +39,22 @@ pub(super) enum Special {
     Transparent,
 }
 
-pub(super) struct Field {
+pub(crate) struct Field {
     /// That of an extension is its full name in brackets.
-    pub(super) name: String,
-    pub(super) json_name: String,
+    pub(crate) name: String,
+    pub(crate) json_name: String,
     /// The name as that of a JSON member.
-    pub(super) label: Box<[u8]>,
-    pub(super) number: u64,
-    pub(super) kind: Kind,
-    pub(super) count: Count,
-    pub(super) is_group: bool,
-    pub(super) oneof: Option<u64>,
-    pub(super) default: Option<String>,
+    pub(crate) label: Box<[u8]>,
+    pub(crate) number: u64,
+    pub(crate) kind: Kind,
+    pub(crate) count: Count,
+    pub(crate) is_group: bool,
+    pub(crate) oneof: Option<u64>,
+    pub(crate) default: Option<String>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Count {
+pub(crate) enum Count {
     /// Zero and absent are the same.
     Implicit,
     Optional,
@@ -66,7 +66,7 @@ pub(super) enum Count {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     Double,
     Float,
     Bool,
@@ -78,32 +78,32 @@ pub(super) enum Kind {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) struct Integer {
-    pub(super) name: &'static str,
-    pub(super) is_signed: bool,
-    pub(super) has_64_bits: bool,
-    pub(super) is_zigzag: bool,
-    pub(super) wire_type: u64,
+pub(crate) struct Integer {
+    pub(crate) name: &'static str,
+    pub(crate) is_signed: bool,
+    pub(crate) has_64_bits: bool,
+    pub(crate) is_zigzag: bool,
+    pub(crate) wire_type: u64,
 }
 
-pub(super) struct Enum {
-    pub(super) name: String,
-    pub(super) first: String,
+pub(crate) struct Enum {
+    pub(crate) name: String,
+    pub(crate) first: String,
     /// The first name of each number.
-    pub(super) names: HashMap<i32, String>,
-    pub(super) numbers: HashMap<String, i32>,
+    pub(crate) names: HashMap<i32, String>,
+    pub(crate) numbers: HashMap<String, i32>,
     /// Whether a number without a name counts as an unknown field.
-    pub(super) is_closed: bool,
+    pub(crate) is_closed: bool,
 }
 
 impl Enum {
-    pub(super) fn is_null(&self) -> bool {
+    pub(crate) fn is_null(&self) -> bool {
         self.name == "google.protobuf.NullValue"
     }
 }
 
 impl Integer {
-    pub(super) fn named(name: &'static str) -> Self {
+    pub(crate) fn named(name: &'static str) -> Self {
         let has_64_bits = name.ends_with("64");
         let fixed = if has_64_bits { FIXED64 } else { FIXED32 };
         let wire_type = if name.contains("fixed") { fixed } else { VARINT };
@@ -116,14 +116,14 @@ impl Integer {
         }
     }
 
-    pub(super) fn holds(self, number: i128) -> bool {
+    pub(crate) fn holds(self, number: i128) -> bool {
         let bits = if self.has_64_bits { 64 } else { 32 };
         if self.is_signed { matches!(number >> (bits - 1), 0 | -1) } else { number >> bits == 0 }
     }
 }
 
 impl Kind {
-    pub(super) fn wire_type(self) -> u64 {
+    pub(crate) fn wire_type(self) -> u64 {
         match self {
             Self::Double => FIXED64,
             Self::Float => FIXED32,
@@ -135,24 +135,24 @@ impl Kind {
 }
 
 impl Field {
-    pub(super) fn is_repeated(&self) -> bool {
+    pub(crate) fn is_repeated(&self) -> bool {
         matches!(self.count, Count::List | Count::PackedList | Count::Map(_))
     }
 }
 
 impl Message {
-    pub(super) fn position(&self, number: u64) -> Option<usize> {
+    pub(crate) fn position(&self, number: u64) -> Option<usize> {
         self.fields.binary_search_by_key(&number, |field| field.number).ok()
     }
 }
 
 impl Plan {
-    pub(super) fn message(&self, full_name: &str) -> Option<MessageId> {
+    pub(crate) fn message(&self, full_name: &str) -> Option<MessageId> {
         if let Kind::Message(id) = self.types.get(full_name)? { Some(*id) } else { None }
     }
 
     /// Returns the message that the URL of an `Any` names.
-    pub(super) fn packed(&self, url: &str) -> Option<MessageId> {
+    pub(crate) fn packed(&self, url: &str) -> Option<MessageId> {
         self.message(url.rsplit('/').next()?)
     }
 }

@@ -1,5 +1,8 @@
 //! Decimal numbers of any length.
 
+use std::cmp::Ordering;
+use std::fmt;
+
 /// A number as its significant digits times a power of ten. Equal numbers are equal here.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Digits {
@@ -13,6 +16,9 @@ pub(crate) struct Digits {
 const LARGEST_EXPONENT: i64 = 1 << 40;
 
 impl Digits {
+    /// Ten times such a number has at most 128 bits.
+    pub(crate) const MAX_DIVISOR_DIGITS: usize = 37;
+
     /// Reads texts such as `-12.50` and `0E-8`.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let are_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
@@ -52,9 +58,36 @@ impl Digits {
             .then(|| self.significant.chars().chain(std::iter::repeat_n('0', zeros)).collect())
     }
 
+    pub(crate) fn compared(&self, other: &Self) -> Ordering {
+        // The place of the first digit decides, and then the digits from the left. Zero has no such place.
+        let place =
+            |one: &Self| i64::try_from(one.count()).ok().filter(|&count| count > 0).map(|count| count + one.exponent);
+        let by_size = place(self).cmp(&place(other)).then_with(|| self.significant.cmp(&other.significant));
+        other.is_negative.cmp(&self.is_negative).then(if self.is_negative { by_size.reverse() } else { by_size })
+    }
+
+    /// `divisor` is not zero, and has at most [`Self::MAX_DIVISOR_DIGITS`].
+    pub(crate) fn is_multiple_of(&self, divisor: &Self) -> bool {
+        let (Ok(zeros), Ok(modulus)) =
+            (usize::try_from(self.exponent - divisor.exponent), divisor.significant.parse::<u128>())
+        else {
+            return self.significant.is_empty();
+        };
+        // A zero brings one factor 2 and one 5, and the divisor has fewer of each than bits.
+        let zeros = std::iter::repeat_n(b'0', zeros.min(modulus.ilog2() as usize));
+        self.significant.bytes().chain(zeros).fold(0, |rest, digit| (rest * 10 + u128::from(digit - b'0')) % modulus)
+            == 0
+    }
+
     pub(crate) fn whole(&self) -> Option<i128> {
         let magnitude: i128 = self.scaled(0, 38)?.parse().ok()?;
         Some(if self.is_negative { -magnitude } else { magnitude })
+    }
+}
+
+impl fmt::Display for Digits {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}0{}e{}", if self.is_negative { "-" } else { "" }, self.significant, self.exponent)
     }
 }
 

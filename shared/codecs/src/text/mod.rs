@@ -1,6 +1,7 @@
 //! JSON whose numbers keep their digits. `serde_json` rounds them to doubles, unless a feature changes it for the whole program.
 
 mod digits;
+pub(crate) mod numbers;
 mod parse;
 pub(crate) mod print;
 

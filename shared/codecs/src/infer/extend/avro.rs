@@ -4,6 +4,7 @@ use super::{Additions, added, misfit, missing, not_compared};
 use crate::error::{CodecError, Result};
 use crate::infer::avro::{Inference, PRIMITIVES, field, nullable};
 use crate::infer::observed::{JsonKind, Observed, shown};
+use crate::text::numbers;
 use serde_json::Value;
 use std::collections::HashMap;
 
@@ -37,7 +38,7 @@ pub(super) fn with_columns(schema: &mut Value, table: &Value) -> Result<Vec<Stri
         let name = column["name"].as_str().unwrap_or_default();
         let [of_column, path] = [nullable(column["type"].clone()).to_string(), format!("/{name}")];
         match fields.iter().find(|field| field["name"] == name) {
-            Some(old) if super::numbers::unquoted(&nullable(old["type"].clone()).to_string()) == of_column => {}
+            Some(old) if numbers::unquoted(&nullable(old["type"].clone()).to_string()) == of_column => {}
             Some(_) => notes.push(not_compared(&path, "types are not changed; its column has another one")),
             None => {
                 fields.push(field(name, nullable(column["type"].clone())));

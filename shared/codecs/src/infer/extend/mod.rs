@@ -2,16 +2,20 @@
 
 mod avro;
 mod json;
-mod numbers;
+mod proto_text;
+mod protobuf;
 
 use super::observed::{JsonKind, Observed, shown};
 use super::{Inferred, Samples};
+use crate::Codec;
 use crate::error::{CodecError, Result};
+use crate::text::numbers;
+use registrar_formats::NamedText;
 use registrar_model::SchemaType;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// A schema in Avro or JSON Schema that is to be extended.
+/// A schema that is to be extended.
 #[derive(Clone, Copy, Debug)]
 pub struct LatestSchema<'a> {
     /// Its language.
@@ -33,24 +37,46 @@ pub struct Extended {
 impl LatestSchema<'_> {
     /// Adds the members that the samples have and the schema lacks. A member of another kind than its field is refused.
     pub fn with_samples(self, samples: &Samples) -> Result<Extended> {
+        if self.schema_type == SchemaType::Protobuf {
+            return self.with_messages(samples, &[], None);
+        }
         let extend = if self.schema_type == SchemaType::Avro { avro::with_samples } else { json::with_samples };
         self.changed(|schema| extend(schema, samples.top()?))
     }
 
+    /// Does that for Protobuf, with samples that were read for Avro, which has the same names. `references` and `message_type` are
+    /// as for a [`Codec`].
+    pub fn with_messages(
+        self,
+        samples: &Samples,
+        references: &[NamedText],
+        message_type: Option<&str>,
+    ) -> Result<Extended> {
+        let codec = Codec::new(self.schema_type, self.text, references)?;
+        let codec = codec.as_protobuf().ok_or_else(|| CodecError::new("only Protobuf has message types"))?;
+        let extended = protobuf::with_samples(self.text, codec, message_type, samples.top()?)?;
+        Codec::new(self.schema_type, &extended.text, references)
+            .map_err(|error| error.prefixed("with the new fields"))?;
+        Ok(extended)
+    }
+
     /// Adds the columns of a table that an Avro record lacks.
     pub fn with_table(self, table: &Inferred) -> Result<Extended> {
+        if self.schema_type != SchemaType::Avro {
+            return Err(CodecError::new("a table can only extend an Avro record"));
+        }
         self.changed(|schema| Ok([table.notes.clone(), avro::with_columns(schema, &table.schema)?].concat()))
     }
 
     fn changed(self, change: impl FnOnce(&mut Value) -> Result<Vec<String>>) -> Result<Extended> {
-        let unreadable = |error| CodecError::new(format_args!("only Avro and JSON Schema can be extended: {error}"));
-        let mut schema = serde_json::from_str(&numbers::quoted(self.text)).map_err(unreadable)?;
+        let unreadable = |error| CodecError::new(format_args!("the schema is not JSON: {error}"));
+        let mut schema = serde_json::from_str(&numbers::quoted(self.text, |_| true)).map_err(unreadable)?;
         let notes = change(&mut schema)?;
         Ok(Extended { text: numbers::unquoted(&format!("{schema:#}")), notes })
     }
 }
 
-/// The new members, by the JSON pointer of the type that gets them and by name, each with its first path in the samples. Several
+/// The new members, by the JSON pointer or full name of the type that gets them and by name, each with its first path in the samples. Several
 /// places of the samples may have one type.
 #[derive(Default)]
 struct Additions(BTreeMap<(String, String), (String, Observed)>);

@@ -25,7 +25,7 @@ impl JsonCodec {
     /// Returns the fullest example that `accept` takes.
     pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
         let schema = document(&self.text)?;
-        let registry = registry(&schema, &self.references)?;
+        let registry = registry(&schema, &self.references, document)?;
         let root = Subschema::root(&registry)?;
         fullest(|budget| accept(self.search(&root, budget)?))
     }

@@ -3,7 +3,16 @@
 /// The start of such a string, as `serde_json` writes it.
 const OPENING: &str = "\"\\u0000number ";
 
-pub(super) fn quoted(json: &str) -> String {
+/// The start of such a string, as it is read.
+const MARK: &str = "\0number ";
+
+/// Returns the number that a string carries.
+pub(crate) fn carried(text: &str) -> Option<&str> {
+    text.strip_prefix(MARK)
+}
+
+/// Turns the numbers that `is_wanted` takes into strings.
+pub(crate) fn quoted(json: &str, is_wanted: fn(&str) -> bool) -> String {
     let (mut text, mut rest) = (String::with_capacity(json.len()), json);
     while let Some(start) = rest.find(|first: char| matches!(first, '"' | '-' | '0'..='9')) {
         text.push_str(&rest[..start]);
@@ -21,7 +30,8 @@ pub(super) fn quoted(json: &str) -> String {
         } else {
             let length =
                 rest.find(|next| !matches!(next, '-' | '+' | '.' | 'e' | 'E' | '0'..='9')).unwrap_or(rest.len());
-            text.extend([OPENING, &rest[..length], "\""]);
+            let number = &rest[..length];
+            text.extend(if is_wanted(number) { [OPENING, number, "\""] } else { ["", number, ""] });
             length
         };
         rest = &rest[length..];
@@ -29,7 +39,7 @@ pub(super) fn quoted(json: &str) -> String {
     text + rest
 }
 
-pub(super) fn unquoted(json: &str) -> String {
+pub(crate) fn unquoted(json: &str) -> String {
     let mut parts = json.split(OPENING);
     let first = parts.next().unwrap_or_default().to_owned();
     parts.fold(first, |text, part| text + &part.replacen('"', "", 1))

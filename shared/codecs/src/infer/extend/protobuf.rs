@@ -1,0 +1,271 @@
+//! New fields for the messages of a Protobuf schema.
+
+use super::proto_text::{Body, ProtoText};
+use super::{Additions, Extended, added, misfit, missing, not_compared};
+use crate::error::{CodecError, Result};
+use crate::infer::avro::is_name;
+use crate::infer::observed::{JsonKind, Observed, count_type, shown};
+use crate::protobuf::ProtobufCodec;
+use crate::protobuf::plan::{Count, Field, Kind, Message, MessageId, Plan};
+use std::collections::{BTreeMap, HashSet};
+use std::ops::RangeInclusive;
+
+const MAX_NUMBER: u64 = (1 << 29) - 1;
+/// The numbers that Protobuf keeps for itself.
+const OWN_NUMBERS: RangeInclusive<u64> = 19_000..=19_999;
+
+pub(super) fn with_samples(
+    text: &str,
+    codec: &ProtobufCodec,
+    message_type: Option<&str>,
+    top: &Observed,
+) -> Result<Extended> {
+    let (plan, root, source) = (codec.plan(), codec.named(message_type)?, ProtoText::read(text));
+    let mut walk = Walk { plan, source: &source, additions: Additions::default(), notes: Vec::new() };
+    if message_type.is_none() && source.bodies.values().filter(|body| body.depth == 0).count() > 1 {
+        walk.notes.push(format!("the samples are taken as {}, the first message", plan.messages[root].name));
+    }
+    walk.compare(Kind::Message(root), "", top)?;
+    let Walk { additions, notes, .. } = walk;
+    let mut by_message = BTreeMap::<_, Vec<_>>::new();
+    for ((message, name), (path, observed)) in &additions.0 {
+        by_message.entry(message).or_default().push(Member { name, path: path.clone(), observed });
+    }
+    let mut writer = Writer { source: &source, notes, names: HashSet::new(), types: 0 };
+    let mut edits = Vec::new();
+    for (name, members) in by_message {
+        let Some((id, body)) = plan.message(name).zip(source.bodies.get(name)) else { continue };
+        edits.push((body, writer.added(&plan.messages[id], body, &members)?));
+    }
+    edits.sort_by_key(|(body, _)| std::cmp::Reverse(body.end));
+    let mut text = text.to_owned();
+    for (body, lines) in &edits {
+        body.append(&mut text, lines);
+    }
+    if !edits.is_empty() {
+        writer.notes.push("an earlier version may have used a new number without reserving it; lint finds that".into());
+    }
+    Ok(Extended { text: text.trim_end().to_owned(), notes: writer.notes })
+}
+
+struct Walk<'a> {
+    plan: &'a Plan,
+    source: &'a ProtoText<'a>,
+    additions: Additions,
+    notes: Vec<String>,
+}
+
+/// Refuses values of another kind. `null` stands for a field that is not set.
+fn only(wanted: JsonKind, path: &str, observed: &Observed) -> Result<()> {
+    let other = observed.kinds().into_iter().find(|&kind| kind != wanted && kind != JsonKind::Null);
+    other.map_or(Ok(()), |kind| Err(misfit(path, kind)))
+}
+
+impl Walk<'_> {
+    fn compare_field(&mut self, field: &Field, path: &str, observed: &Observed) -> Result<()> {
+        let inner = format!("{path}/*");
+        match field.count {
+            Count::Map(entry) => {
+                only(JsonKind::Object, path, observed)?;
+                let Some(of) = self.plan.messages[entry].fields.last().map(|value| value.kind) else { return Ok(()) };
+                let mut values = observed.members.values().chain(observed.map.iter().map(|(_, values)| &**values));
+                values.try_for_each(|value| self.compare(of, &inner, value))
+            }
+            Count::List | Count::PackedList => {
+                only(JsonKind::Array, path, observed)?;
+                observed.items.as_deref().map_or(Ok(()), |items| self.compare(field.kind, &inner, items))
+            }
+            _ => self.compare(field.kind, path, observed),
+        }
+    }
+
+    fn compare(&mut self, of: Kind, path: &str, observed: &Observed) -> Result<()> {
+        for kind in observed.kinds() {
+            match (of, kind) {
+                // A well-known type has a JSON form of its own, and gets no fields.
+                (Kind::Message(id), _) if self.plan.messages[id].special.is_some() => {}
+                (Kind::Message(id), JsonKind::Object) => self.compare_object(id, path, observed)?,
+                (Kind::Integer(integer), JsonKind::Integer) if observed.has_long && !integer.has_64_bits => {
+                    self.notes.push(format!("{path} stays {}, although a sample may need 64 bits", integer.name));
+                }
+                (Kind::Integer(integer), JsonKind::Number) if observed.has_large_number && integer.has_64_bits => {}
+                (_, JsonKind::Null)
+                | (Kind::Bool, JsonKind::Boolean)
+                | (Kind::String | Kind::Bytes, JsonKind::String)
+                | (Kind::Integer(_) | Kind::Enum(_), JsonKind::Integer | JsonKind::String)
+                | (Kind::Float | Kind::Double, JsonKind::Integer | JsonKind::Number | JsonKind::String) => {}
+                _ => return Err(misfit(path, kind)),
+            }
+        }
+        Ok(())
+    }
+
+    fn compare_object(&mut self, id: MessageId, path: &str, observed: &Observed) -> Result<()> {
+        let message = &self.plan.messages[id];
+        if !self.source.bodies.contains_key(&message.name) {
+            self.notes.push(not_compared(path, "its type is a group, or another subject defines it"));
+            return Ok(());
+        }
+        if let Some((key, _)) = &observed.map {
+            return Err(no_name(path, key));
+        }
+        for field in message.required.iter().map(|&at| &message.fields[at]) {
+            let member = observed.members.get(&field.name).or(observed.members.get(&field.json_name));
+            if !member.is_some_and(|member| observed.always_has(member)) {
+                self.notes.push(missing(&format!("{path}/{}", field.name)));
+            }
+        }
+        for (name, member) in &observed.members {
+            let path = format!("{path}/{name}");
+            match message.positions.get(name) {
+                Some(&at) => self.compare_field(&message.fields[at], &path, member)?,
+                None => self.additions.add(&message.name, name, path, member),
+            }
+        }
+        Ok(())
+    }
+}
+
+fn no_name(path: &str, key: &str) -> CodecError {
+    CodecError::new(format_args!("{} is a message, and {key:?} cannot be the name of a new field", shown(path)))
+}
+
+/// A member of the samples that becomes a field.
+struct Member<'a> {
+    name: &'a str,
+    path: String,
+    observed: &'a Observed,
+}
+
+struct Writer<'a> {
+    source: &'a ProtoText<'a>,
+    notes: Vec<String>,
+    /// The names of the new messages.
+    names: HashSet<String>,
+    types: usize,
+}
+
+/// Returns the one kind of the values.
+fn kind_of(path: &str, observed: &Observed) -> Result<JsonKind> {
+    let mut kinds = observed.kinds().into_iter().filter(|&kind| kind != JsonKind::Null);
+    match (kinds.next(), kinds.next()) {
+        (Some(kind), None) => Ok(kind),
+        (Some(one), Some(other)) => Err(no_type(path, &format!("it has both {} and {}", one.name(), other.name()))),
+        (None, _) => Err(no_type(path, "no sample has a value there")),
+    }
+}
+
+fn no_type(path: &str, why: &str) -> CodecError {
+    CodecError::new(format_args!("{path} gets no Protobuf type, because {why}"))
+}
+
+/// Generated code and the JSON form cannot tell apart two names that are the same here.
+fn folded(name: &str) -> String {
+    name.replace('_', "").to_ascii_lowercase()
+}
+
+fn free_number(after: u64, body: &Body<'_>) -> Result<u64> {
+    let (mut number, own) = (after + 1, OWN_NUMBERS);
+    while number <= MAX_NUMBER {
+        let Some(range) = body.kept_numbers.iter().chain([&own]).find(|range| range.contains(&number)) else {
+            return Ok(number);
+        };
+        number = range.end().saturating_add(1);
+    }
+    Err(CodecError::new(format_args!("no field number after {after} is free")))
+}
+
+impl Writer<'_> {
+    fn added(&mut self, message: &Message, body: &Body<'_>, members: &[Member<'_>]) -> Result<Vec<String>> {
+        self.notes.extend(members.iter().map(|member| added(&member.path)));
+        let own: Vec<_> = message.fields.iter().filter(|field| !field.name.starts_with('[')).collect();
+        self.lines(&own, body, members)
+    }
+
+    /// Returns the fields that follow `old`, and then the messages that they need.
+    fn lines(&mut self, old: &[&Field], body: &Body<'_>, members: &[Member<'_>]) -> Result<Vec<String>> {
+        let mut number = old.iter().map(|field| field.number).max().unwrap_or(0);
+        let mut taken: HashSet<_> = old.iter().map(|field| folded(&field.name)).collect();
+        taken.extend(
+            body.kept_names.iter().filter(|name| !name.starts_with(char::is_uppercase)).map(|name| folded(name)),
+        );
+        let (mut lines, mut messages) = (Vec::new(), Vec::new());
+        for member in members {
+            let Member { name, path, .. } = member;
+            if !is_name(name) || body.kept_names.contains(name) || !taken.insert(folded(name)) {
+                return Err(CodecError::new(format_args!(
+                    "{path} cannot be a new field: its name is invalid, reserved, or too like another one"
+                )));
+            }
+            number = free_number(number, body)?;
+            lines.push(format!("{} {name} = {number};", self.declared(member, members, &mut messages)?));
+        }
+        Ok([lines, messages].concat())
+    }
+
+    /// Returns the label and the type of a field.
+    fn declared(&mut self, member: &Member<'_>, beside: &[Member<'_>], messages: &mut Vec<String>) -> Result<String> {
+        let Member { name, path, observed } = member;
+        let (before, values, after) = match (kind_of(path, observed)?, &observed.map) {
+            (JsonKind::Array, _) => ("repeated ", observed.items.as_deref(), ""),
+            (JsonKind::Object, Some((key, values))) => {
+                self.notes.push(format!("{path} is a map and not a message, because {key:?} is no name in Protobuf"));
+                ("map<string, ", Some(&**values), ">")
+            }
+            _ => {
+                let label = if self.source.is_edition { "" } else { "optional " };
+                return Ok(format!("{label}{}", self.type_of(member, beside, messages)?));
+            }
+        };
+        let path = format!("{path}/*");
+        let observed = values.ok_or_else(|| no_type(&path, "no sample has a value there"))?;
+        if observed.kinds().contains(&JsonKind::Null) {
+            return Err(no_type(&path, "a list or map cannot hold null"));
+        }
+        Ok(format!("{before}{}{after}", self.type_of(&Member { name, path, observed }, beside, messages)?))
+    }
+
+    fn type_of(&mut self, member: &Member<'_>, beside: &[Member<'_>], messages: &mut Vec<String>) -> Result<String> {
+        count_type(&mut self.types)?;
+        let Member { name, path, observed } = member;
+        Ok(match kind_of(path, observed)? {
+            JsonKind::Boolean => "bool".to_owned(),
+            JsonKind::String => "string".to_owned(),
+            JsonKind::Integer => "int64".to_owned(),
+            JsonKind::Number => {
+                if observed.has_large_number {
+                    self.notes.push(format!("{path} is a double, which rounds its numbers above 2^53"));
+                }
+                "double".to_owned()
+            }
+            JsonKind::Object if observed.map.is_none() => {
+                let name = self.message_name(name, beside);
+                let inner = observed.members.iter();
+                let inner: Vec<_> =
+                    inner.map(|(name, observed)| Member { name, path: format!("{path}/{name}"), observed }).collect();
+                messages.push(format!("message {name} {{"));
+                messages.extend(self.lines(&[], &Body::default(), &inner)?.iter().map(|line| format!("  {line}")));
+                messages.push("}".to_owned());
+                name
+            }
+            _ => return Err(no_type(path, "a list or map cannot hold another one")),
+        })
+    }
+
+    /// Returns a name that hides no type of the text, and is not that of a field or of the entries of a map.
+    fn message_name(&mut self, field: &str, beside: &[Member<'_>]) -> String {
+        let capital = |part: &str| part.split_at_checked(1).map(|(first, rest)| first.to_ascii_uppercase() + rest);
+        let mut name: String = field.split('_').filter_map(capital).collect();
+        if !name.starts_with(char::is_alphabetic) {
+            name.insert_str(0, "Field");
+        }
+        while name.ends_with("Entry")
+            || self.source.words.contains(name.as_str())
+            || beside.iter().any(|member| member.name == name)
+            || !self.names.insert(name.clone())
+        {
+            name.push_str("Message");
+        }
+        name
+    }
+}

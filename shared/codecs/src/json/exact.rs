@@ -1,0 +1,179 @@
+//! The keywords that compare numbers. Those of the library compare doubles, so they would take two numbers for one.
+
+use super::metered::{Metered, MeteredJson, step};
+use super::spelling::{DATA, NAMED};
+use crate::text::{Digits, Json, numbers};
+use jsonschema::json::Node;
+use jsonschema::{Keyword, ValidationError};
+use serde_json::{Map, Value};
+use std::cmp::Ordering;
+use std::collections::HashSet;
+
+/// Stands for a `const` with a number, and has a list of its one value.
+pub(super) const CONST: &str = "registrar-const";
+/// Stands for an `enum` with a number.
+pub(super) const ENUM: &str = "registrar-enum";
+pub(super) const BOUNDS: [&str; 4] = ["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum"];
+/// A division takes so many times as long as a look at the digits.
+const DIVISION_WEIGHT: usize = 16;
+
+type Compiled = Result<Box<dyn for<'i> Keyword<'i, MeteredJson>>, ValidationError<'static>>;
+
+/// Returns the text of a number of the schema.
+fn written(value: &Value) -> Option<String> {
+    value.as_number().map(ToString::to_string).or_else(|| Some(numbers::carried(value.as_str()?)?.to_owned()))
+}
+
+fn has_number(value: &Value) -> bool {
+    written(value).is_some() || crate::limits::children(value).any(has_number)
+}
+
+/// Hands each `const` and `enum` with a number to this module, and gives all other keywords their numbers back.
+pub(super) fn take_over(schema: &mut Value, has_const: bool) {
+    let keywords = match schema {
+        Value::Object(keywords) => keywords,
+        Value::Array(schemas) => return schemas.iter_mut().for_each(|one| take_over(one, has_const)),
+        other => {
+            if let Some(number) = other.as_str().and_then(numbers::carried).and_then(|text| text.parse().ok()) {
+                *other = Value::Number(number);
+            }
+            return;
+        }
+    };
+    for (keyword, value) in &mut *keywords {
+        match (keyword.as_str(), value) {
+            (keyword, _) if DATA.contains(&keyword) => {}
+            (keyword, Value::String(_)) if BOUNDS.contains(&keyword) || keyword == "multipleOf" => {}
+            (keyword, Value::Object(schemas)) if NAMED.contains(&keyword) => {
+                schemas.values_mut().for_each(|one| take_over(one, has_const));
+            }
+            (_, value) => take_over(value, has_const),
+        }
+    }
+    if has_const
+        && keywords.get("const").is_some_and(has_number)
+        && let Some(value) = keywords.remove("const")
+    {
+        keywords.insert(CONST.to_owned(), Value::Array(vec![value]));
+    }
+    if keywords.get("enum").is_some_and(|values| values.is_array() && has_number(values))
+        && let Some(values) = keywords.remove("enum")
+    {
+        keywords.insert(ENUM.to_owned(), values);
+    }
+}
+
+/// Returns a value that is equal to that of another one if JSON Schema calls the two equal.
+pub(super) fn comparable(value: &Json<'_>, is_of_schema: bool) -> Value {
+    let number = |text: &str| Value::String(format!("n{}", Digits::parse(text).unwrap_or_default()));
+    match value {
+        Json::Null => Value::Null,
+        Json::Bool(flag) => Value::Bool(*flag),
+        Json::Number(written) => number(&written.text),
+        Json::String(text) => {
+            numbers::carried(text).filter(|_| is_of_schema).map_or_else(|| Value::String(format!("s{text}")), number)
+        }
+        Json::Array(items) => items.iter().map(|item| comparable(item, is_of_schema)).collect(),
+        Json::Object(members) => {
+            members.iter().map(|(name, member)| (name.to_string(), comparable(member, is_of_schema))).collect()
+        }
+    }
+}
+
+enum Rule {
+    /// The flag of draft 4, which its bound reads.
+    Flag,
+    Bound {
+        limit: Digits,
+        nearest: f64,
+        side: Ordering,
+        is_exclusive: bool,
+    },
+    Multiple(Digits),
+    OneOf {
+        values: HashSet<Value>,
+        has_collections: bool,
+    },
+}
+
+struct Exact {
+    rule: Rule,
+    refusal: String,
+}
+
+fn number_of(keyword: &str, value: &Value) -> Result<(String, Digits), ValidationError<'static>> {
+    let number = written(value).and_then(|text| Digits::parse(&text).map(|digits| (text, digits)));
+    number.ok_or_else(|| ValidationError::custom(format!("{keyword} is not a number")))
+}
+
+/// Compiles one of [`BOUNDS`].
+pub(super) fn bound(keyword: &str, parent: &Map<String, Value>, value: &Value) -> Compiled {
+    let (side, flag, words, name) = if matches!(keyword, "minimum" | "exclusiveMinimum") {
+        (Ordering::Greater, "exclusiveMinimum", "less than", "minimum")
+    } else {
+        (Ordering::Less, "exclusiveMaximum", "greater than", "maximum")
+    };
+    if keyword == flag && value.is_boolean() {
+        return Ok(Box::new(Exact { rule: Rule::Flag, refusal: String::new() }));
+    }
+    let (text, limit) = number_of(keyword, value)?;
+    let nearest = text.parse::<f64>().map_err(|error| ValidationError::custom(error.to_string()))?;
+    let is_exclusive = keyword == flag || parent.get(flag) == Some(&Value::Bool(true));
+    let refusal = format!("value is {words}{} the {name} of {text}", if is_exclusive { " or equal to" } else { "" });
+    Ok(Box::new(Exact { rule: Rule::Bound { limit, nearest, side, is_exclusive }, refusal }))
+}
+
+pub(super) fn multiple_of(value: &Value) -> Compiled {
+    let (text, divisor) = number_of("multipleOf", value)?;
+    if divisor.is_negative || !(1..=Digits::MAX_DIVISOR_DIGITS).contains(&divisor.count()) {
+        return Err(ValidationError::custom(format!(
+            "multipleOf must be above zero and have at most {} digits, and is {text}",
+            Digits::MAX_DIVISOR_DIGITS
+        )));
+    }
+    Ok(Box::new(Exact { rule: Rule::Multiple(divisor), refusal: format!("value is not a multiple of {text}") }))
+}
+
+/// Compiles [`CONST`] or [`ENUM`].
+pub(super) fn one_of(list: &Value) -> Compiled {
+    let allowed = list.as_array().ok_or_else(|| ValidationError::custom("enum is not a list"))?;
+    let values = allowed.iter().map(|value| comparable(&Json::of(value), true)).collect();
+    let has_collections = allowed.iter().any(|value| value.is_array() || value.is_object());
+    let refusal = match &allowed[..] {
+        [only] => format!("{only} was expected"),
+        _ => format!("value is not one of {list}"),
+    };
+    Ok(Box::new(Exact { rule: Rule::OneOf { values, has_collections }, refusal: numbers::unquoted(&refusal) }))
+}
+
+impl<'i> Keyword<'i, MeteredJson> for Exact {
+    fn validate(&self, instance: Metered<&'i Json<'i>>) -> Result<(), ValidationError<'i>> {
+        if self.is_valid(instance) {
+            return Ok(());
+        }
+        step(self.refusal.len());
+        Err(ValidationError::custom(self.refusal.clone()))
+    }
+
+    fn is_valid(&self, instance: Metered<&'i Json<'i>>) -> bool {
+        match &self.rule {
+            Rule::Flag => true,
+            Rule::Bound { limit, nearest, side, is_exclusive } => instance.as_number().is_none_or(|number| {
+                // Rounding keeps the order, so the digits matter only if the doubles are the same.
+                let roughly = number.text.parse::<f64>().ok().and_then(|double| double.partial_cmp(nearest));
+                let exactly = || Some(Digits::parse(&number.text)?.compared(limit));
+                let order = roughly.filter(|order| order.is_ne()).or_else(exactly);
+                order == Some(*side) || (order == Some(Ordering::Equal) && !is_exclusive)
+            }),
+            Rule::Multiple(divisor) => instance.as_number().is_none_or(|number| {
+                step(number.text.len() * DIVISION_WEIGHT);
+                Digits::parse(&number.text).is_some_and(|digits| digits.is_multiple_of(divisor))
+            }),
+            Rule::OneOf { has_collections: false, .. } if matches!(instance.0, Json::Array(_) | Json::Object(_)) => {
+                step(0);
+                false
+            }
+            Rule::OneOf { values, .. } => values.contains(&super::metered::comparable(instance.0)),
+        }
+    }
+}
