@@ -51,6 +51,8 @@ CHANGES = {
     "other files": ({"s/a.avsc": OLD, ".gitignore": "target\n"},
                     {"s/package.json": {"name": "s", "type": "module"}, "s/examples/a.json": {"type": "object", "required": 1},
                      "s/target/a.avsc": "{", "s/compose.yaml": "services: {}", "s/a.avsc.orig": "{"}, 0, "package.json"),
+    "settings with comments": ({"s/a.avsc": OLD}, {"s/tsconfig.json": '{"$schema": "https://example.com/ts", /* a */}'}, 0, "no schema: s/tsconfig.json"),
+    "another extension": ({"s/a.avsc": OLD}, {"s/b.protobuf": MONEY}, 3, "s/b.protobuf: not checked"),
     "an import that git ignores": ({"s/b.proto": BILL, "deps/acme/money.proto": MONEY, ".gitignore": "deps",
                                     "registrar.toml": 'include = ["deps"]'}, {}, 0, "b.proto: compatible"),
     "an escape in a $ref": ({"s/a.json": closed(a={"$ref": "my%20b.json"}), "s/my b.json": {"type": "string"}}, {}, 0, "a.json: compatible"),
@@ -73,6 +75,17 @@ def test_the_configuration_of_a_server_is_no_project_file(text, status, registra
     (tmp_path / "registrar.toml").write_text(text)
     (tmp_path / "count.avsc").write_text('"int"')
     assert registrar("lint", "count.avsc").returncode == status
+
+
+def test_no_project_file_is_passed_over(registrar, tmp_path):
+    commit(tmp_path, {"s/registrar.toml": 'level = "FULL"', "s/a.avsc": OLD, "t/b.avsc": record("B")})
+    write(tmp_path, {"s/a.avsc": record("shop.Order")})
+    for paths in (["."], ["t", "s"], ["t", "s/a.avsc"]):
+        assert "s/registrar.toml would not be used" in said(registrar("check", *paths, "--git", "main"), 2)
+        assert "s/registrar.toml would not be used" in said(registrar("push", *paths), 2)
+    said(registrar("check", ".", "--git", "main", "--exclude", "s"))
+    for words in (["s"], ["t", "s", "--config", "s/registrar.toml"]):
+        assert "s/a.avsc: incompatible" in said(registrar("check", *words, "--git", "main"), 3)
 
 
 def test_every_file_is_new_before_the_first_commit(registrar, tmp_path):

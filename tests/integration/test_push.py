@@ -273,6 +273,11 @@ def test_a_pulled_schema_needs_no_network_for_references_by_url(online, tmp_path
     assert [validator.is_valid({"b": {"c": {"d": value}}}) for value in ("x", 1)] == [True, False]
 
 
+def test_a_reference_to_its_own_file_is_explained(online, tmp_path):
+    write(tmp_path, {"s/node.json": closed(next={"$ref": "node.json"})})
+    assert 'write "#" where' in said(online("push", "s"), 3)
+
+
 @pytest.mark.parametrize("name", ["../up.proto", "a/../../up.proto", "{tmp}/up.proto", ".git/up.proto", "link/up.proto", "..\\\\up.proto"])
 def test_a_name_cannot_lead_out_of_the_folder(online, tmp_path, name):
     name = name.format(tmp=tmp_path)

@@ -37,6 +37,7 @@ impl Push {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let search = self.sources.search(self.paths.first().map(PathBuf::as_path), &self.exclusions.exclude)?;
         let paths = if self.paths.is_empty() { search.project.default_paths() } else { self.paths.clone() };
+        paths.iter().try_for_each(|path| search.project.check_covers(path))?;
         let (client, output) = (self.sources.server.open().await?, self.sources.server.output);
         let parallel = self.workers.workers().0.get().into();
         let options = PushOptions { parallel, allows_older: self.allow_older, note: self.report.note() };

@@ -74,6 +74,11 @@ impl HistoryFlags {
         if sources.is_empty() {
             sources.extend(search.project.default_paths().into_iter().map(SchemaSource::Path));
         }
+        for source in &sources {
+            if let SchemaSource::Path(path) = source {
+                search.project.check_covers(path)?;
+            }
+        }
         let (new, paths) = match &sources[..] {
             [only] if self.git.is_none() => (self.sources.load(&search, only).await?, Vec::new()),
             _ if !self.against.is_empty() => return Err(Exit::Usage.because("--against needs one file or folder")),

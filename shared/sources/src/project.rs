@@ -1,6 +1,6 @@
 //! `registrar.toml`: which files count, and the subjects and settings of each.
 
-use crate::tree::{real_path, unreadable, with_slashes, without_dots};
+use crate::tree::{FileTree, real_path, unreadable, with_slashes, without_dots};
 use glob::{MatchOptions, Pattern};
 use registrar_client::{Exit, Failure};
 use registrar_model::{ContextName, Level, Subject};
@@ -82,6 +82,8 @@ struct Context(ContextName);
 pub struct Project {
     /// The folder of the file, to which its paths are relative.
     folder: Option<PathBuf>,
+    /// Whether the user has named the file, so that it holds for all paths.
+    is_named: bool,
     section: Section,
 }
 
@@ -232,19 +234,24 @@ fn is_of_server(file: &Path) -> bool {
     table.is_some_and(|table| !table.is_empty() && table.keys().all(is_setting))
 }
 
+fn file_in(folder: &Path) -> Option<PathBuf> {
+    Some(folder.join(PROJECT_FILE)).filter(|file| file.is_file() && !is_of_server(file))
+}
+
+/// Returns the nearest `registrar.toml` within the repository of an absolute path.
+fn at_or_above(path: &Path) -> Option<PathBuf> {
+    let mut is_inside = true;
+    path.ancestors()
+        .take_while(|folder| std::mem::replace(&mut is_inside, !folder.join(".git").exists()))
+        .find_map(file_in)
+}
+
 impl Project {
     /// Reads `file`, or else the nearest `registrar.toml` at or above `near` within its repository, or in the working directory.
     pub fn find(file: Option<&Path>, near: &Path, environment: Option<&str>) -> Result<Self, Failure> {
-        let near = real_path(near)?;
-        let mut is_inside = true;
-        let folders =
-            near.ancestors().take_while(|folder| std::mem::replace(&mut is_inside, !folder.join(".git").exists()));
-        let nearest = folders
-            .chain([Path::new("")])
-            .map(|folder| folder.join(PROJECT_FILE))
-            .find(|file| file.is_file() && !is_of_server(file));
+        let nearest = at_or_above(&real_path(near)?).or_else(|| file_in(Path::new("")));
         match (file.or(nearest.as_deref()), environment) {
-            (Some(file), _) => Self::read(file, environment),
+            (Some(found), _) => Ok(Self { is_named: file.is_some(), ..Self::read(found, environment)? }),
             (None, Some(name)) => {
                 Err(Exit::Usage.because(format!("there is no {PROJECT_FILE} with the environment {name}")))
             }
@@ -275,7 +282,24 @@ impl Project {
                 return Err(refused(format!("{} is not a folder", path.display())));
             }
         }
-        Ok(Self { folder: Some(folder), section })
+        Ok(Self { folder: Some(folder), is_named: false, section })
+    }
+
+    /// Refuses a path with files that have another `registrar.toml`, whose subjects and levels would be passed over.
+    pub fn check_covers(&self, path: &Path) -> Result<(), Failure> {
+        if self.is_named || !path.exists() {
+            return Ok(());
+        }
+        let root = real_path(path)?;
+        let mut below = if root.is_dir() { FileTree::Disk.files_below(&root)? } else { Vec::new() };
+        below.retain(|file| file.ends_with(PROJECT_FILE) && !self.excludes(file, &root) && !is_of_server(file));
+        match at_or_above(&root).into_iter().chain(below).find(|file| file.parent() != self.folder.as_deref()) {
+            None => Ok(()),
+            Some(file) => Err(Exit::Usage.because(format!(
+                "{} would not be used; run the command for its folder alone, leave that out with --exclude, or name one with --config",
+                file.display()
+            ))),
+        }
     }
 
     /// Adds the exclusions of the command line.

@@ -103,8 +103,9 @@ pub(crate) fn is_named_like_a_schema(path: &Path) -> bool {
     let name = lower_name(path);
     let parts: Vec<_> = name.split('.').skip(1).collect();
     let is_leftover = name.ends_with('~') || parts.last().is_some_and(|last| LEFTOVERS.contains(last));
-    let is_json_schema = matches!(parts[..], [.., "schema"] | [.., "schema", "json5" | "jsonc"]);
-    !is_leftover && (is_json_schema || parts.iter().any(|part| OTHERS.contains(part)))
+    let ends_like_one =
+        matches!(parts[..], [.., "schema" | "jschema" | "protobuf"] | [.., "schema", "json5" | "jsonc"]);
+    !is_leftover && (ends_like_one || parts.iter().any(|part| OTHERS.contains(part)))
 }
 
 fn is_example(path: &Path) -> bool {
@@ -153,9 +154,9 @@ fn of_json(
     let told = if let Reason::Named(told) = reason { told } else { None };
     let language = told.unwrap_or(syntax.language());
     let Ok(json) = json::read(text) else {
-        // The parser of the language reports the syntax error.
+        // The parser of the language reports the syntax error. Settings with comments have a `$schema` too, so that says nothing.
         let has_keyword =
-            ["\"$schema\"", "\"type\"", "\"properties\"", "\"$ref\""].iter().any(|key| text.contains(key));
+            ["json-schema.org", "\"type\"", "\"properties\"", "\"$ref\""].iter().any(|key| text.contains(key));
         return if may_be_other && (!has_keyword || is_example(path)) { Ok(Vec::new()) } else { one(language) };
     };
     let is_open = told.is_none() && language == SchemaType::Json;

@@ -98,10 +98,13 @@ impl Graph {
             }
             if !chain.is_empty() {
                 let labels: Vec<_> = chain.iter().map(|&one| self.units[one].schema.own.label.as_str()).collect();
-                let why = format!(
-                    "a registry cannot store circular references: {}; put these types into one file",
-                    labels.join(" -> ")
-                );
+                let is_to_itself = matches!(chain[..], [.., one, other] if one == other);
+                let remedy = if is_to_itself && self.units[place].schema.own.schema_type == SchemaType::Json {
+                    "write \"#\" where a $ref names its own file"
+                } else {
+                    "put these types into one file"
+                };
+                let why = format!("a registry cannot store circular references: {}; {remedy}", labels.join(" -> "));
                 self.units[place].fault = Some(Finding::new("REFERENCE_CIRCLE", why));
             }
         }
