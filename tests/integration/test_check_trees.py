@@ -53,6 +53,25 @@ CHANGES = {
                      "s/target/a.avsc": "{", "s/compose.yaml": "services: {}", "s/a.avsc.orig": "{"}, 0, "package.json"),
     "settings with comments": ({"s/a.avsc": OLD}, {"s/tsconfig.json": '{"$schema": "https://example.com/ts", /* a */}'}, 0, "no schema: s/tsconfig.json"),
     "another extension": ({"s/a.avsc": OLD}, {"s/b.protobuf": MONEY}, 3, "s/b.protobuf: not checked"),
+    "a schema with comments": ({"s/a.avsc": OLD}, {"s/b.jsonc": '{"type": "object" /* a */}'}, 3, "s/b.jsonc: not checked"),
+    "an unchanged schema in JSON5": ({"s/a.avsc": OLD, "s/b.json5": "{type: 'record'}"}, {}, 0, "s/b.json5 is not read"),
+    "a hidden folder": ({"s/a.avsc": OLD, "s/.x/b.proto": MONEY}, {}, 0, "s/.x/b.proto is not read"),
+    "a change in a hidden folder": ({"s/a.avsc": OLD, "s/.x/b.json": closed()}, {"s/.x/b.json": closed(a={})}, 3, "s/.x/b.json: not checked"),
+    "hidden and other settings": ({"s/a.avsc": OLD, "s/.vscode/launch.json": "{}", "s/.github/a.yml": "on: push"},
+                                  {"s/.vscode/launch.json": '{"type": "node", /* a */}', "s/.github/a.yml": "on: {inputs: {a: {type: string}}}",
+                                   "s/renovate.json5": "{extends: ['a']}"}, 0, "a.avsc: compatible"),
+    "a second file for a name": ({"s/b.avsc": OLD}, {"s/a.avsc": NEW}, 3, "s/a.avsc and s/b.avsc both have the subject shop.Order"),
+    "a second file for a topic": ({"s/a.avsc": OLD, "registrar.toml": BY_TOPIC}, {"s/b.avsc": OLD}, 3, "both have the subject orders-value"),
+    "two old files for a name": ({"s/a.avsc": OLD, "s/b.avsc": OLD}, {"s/b.avsc": record("shop.Order")}, 0, "push would refuse s/b.avsc"),
+    "two old files in a project": ({"s/a.avsc": OLD, "s/b.avsc": OLD, "registrar.toml": 'level = "FULL"'}, {}, 3, "s/b.avsc: refused"),
+    "a new circle": ({"s/a.avsc": OLD}, {"s/b.json": closed(c={"$ref": "c.json"}), "s/c.json": closed(b={"$ref": "b.json"})}, 3, "REFERENCE_CIRCLE"),
+    "a rename with one property": ({"s/a.json": closed(a={"type": "string"})}, {"s/a.json": None, "s/b.json": closed(a={"type": "null"})},
+                                   3, "against git:main:s/a.json"),
+    "a rename without properties": ({"s/a.json": {"enum": ["a", "b", "c"]}}, {"s/a.json": None, "s/b.json": {"enum": ["b", "c"]}},
+                                    3, "against git:main:s/a.json"),
+    "a rename with its title": ({"s/a.json": closed(a={}, b={}, c={}) | {"title": "T"}},
+                                {"s/a.json": None, "s/b.json": closed(d={}, e={}) | {"title": "T"}}, 3, "against git:main:s/a.json"),
+    "an unrelated file": ({"s/a.json": closed(a={"type": "string"})}, {"s/a.json": None, "s/b.json": closed(b={"type": "string"})}, 0, "b.json: new"),
     "an import that git ignores": ({"s/b.proto": BILL, "deps/acme/money.proto": MONEY, ".gitignore": "deps",
                                     "registrar.toml": 'include = ["deps"]'}, {}, 0, "b.proto: compatible"),
     "an escape in a $ref": ({"s/a.json": closed(a={"$ref": "my%20b.json"}), "s/my b.json": {"type": "string"}}, {}, 0, "a.json: compatible"),
@@ -86,6 +105,14 @@ def test_no_project_file_is_passed_over(registrar, tmp_path):
     said(registrar("check", ".", "--git", "main", "--exclude", "s"))
     for words in (["s"], ["t", "s", "--config", "s/registrar.toml"]):
         assert "s/a.avsc: incompatible" in said(registrar("check", *words, "--git", "main"), 3)
+
+
+def test_a_hidden_folder_is_read_if_it_is_a_path(online, tmp_path):
+    commit(tmp_path, {"s/a.avsc": record("A"), "s/.x/b.avsc": OLD})
+    write(tmp_path, {"s/.x/b.avsc": record("shop.Order")})
+    said(online("check", "s", "--git", "main"), 3)
+    for words in (["check", "s", "s/.x", "--git", "main"], ["check", "s", "--git", "main", "--exclude", ".x"], ["push", "s", "s/.x"]):
+        assert "not read" not in said(online(*words))
 
 
 def test_every_file_is_new_before_the_first_commit(registrar, tmp_path):

@@ -44,8 +44,10 @@ impl Check {
             vec![self.against_subject(&subject.to_string()).await?]
         } else {
             let (histories, unchecked) = self.history.compare(self.level, false, self.report.note()).await?;
-            let judged = histories.iter().map(|history| self.judge(history));
-            judged.chain(unchecked.into_iter().map(Ok)).collect::<Result<_, _>>()?
+            let refused = self.history.refusals(&histories, self.report.note())?;
+            let mut judged = histories.iter().map(|history| self.judge(history)).collect::<Result<Vec<_>, _>>()?;
+            judged.retain(|one| !one.findings.is_empty() || refused.iter().all(|other| other.source != one.source));
+            judged.into_iter().chain(refused).chain(unchecked).collect()
         };
         self.report.conclude(&reports, self.history.sources.server.output)
     }

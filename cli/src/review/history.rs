@@ -6,7 +6,7 @@ use clap::Args;
 use registrar_model::Level;
 use registrar_sources::push::GivenReference;
 use registrar_sources::registered::{self, Depth};
-use registrar_sources::review::{Comparison, History, SchemaReport};
+use registrar_sources::review::{Comparison, History, SchemaReport, refusals};
 use registrar_sources::{SchemaSet, Search};
 use std::path::PathBuf;
 
@@ -61,6 +61,27 @@ impl HistoryFlags {
         Ok(History::new(new, registered::versions(&client, &subject, Depth::WithDeleted).await?))
     }
 
+    /// Returns the search, and the given sources or else the default ones.
+    fn searched(&self) -> Result<(Search, Vec<SchemaSource>), Failure> {
+        let search =
+            self.sources.search(self.given().first().and_then(SchemaSource::path), &self.exclusions.exclude)?;
+        let mut sources = self.given().to_vec();
+        if sources.is_empty() {
+            sources.extend(search.project.default_paths().into_iter().map(SchemaSource::Path));
+        }
+        Ok((search, sources))
+    }
+
+    /// Returns the reports of the files that `push` would refuse. A pipe cannot be read a second time.
+    pub(crate) fn refusals(&self, histories: &[History], note: fn(&str)) -> Result<Vec<SchemaReport>, Failure> {
+        let (search, sources) = self.searched()?;
+        let on_disk = |source| match source {
+            SchemaSource::Path(path) if path.is_dir() || path.is_file() => Some(path),
+            _ => None,
+        };
+        refusals(&search, &sources.into_iter().filter_map(on_disk).collect::<Vec<_>>(), histories, note)
+    }
+
     /// Returns the histories from `--against` or `--git`, and the reports of changed files that could not be read.
     pub(crate) async fn compare(
         &self,
@@ -68,12 +89,7 @@ impl HistoryFlags {
         is_deep: bool,
         note: fn(&str),
     ) -> Result<(Vec<History>, Vec<SchemaReport>), Failure> {
-        let search =
-            self.sources.search(self.given().first().and_then(SchemaSource::path), &self.exclusions.exclude)?;
-        let mut sources = self.given().to_vec();
-        if sources.is_empty() {
-            sources.extend(search.project.default_paths().into_iter().map(SchemaSource::Path));
-        }
+        let (search, sources) = self.searched()?;
         for source in &sources {
             if let SchemaSource::Path(path) = source {
                 search.project.check_covers(path)?;

@@ -93,6 +93,12 @@ pub(crate) fn ignored(folder: &Path) -> Vec<PathBuf> {
     listing.iter().flat_map(|all| all.split_terminator('\0')).map(|path| folder.join(path)).collect()
 }
 
+/// Returns the files below `folder` that git tracks. Outside a repository there are none.
+pub(crate) fn tracked(folder: &Path) -> Vec<PathBuf> {
+    let listing = git(folder, &["ls-files", "-z"]);
+    listing.iter().flat_map(|all| all.split_terminator('\0')).map(|path| folder.join(path)).collect()
+}
+
 /// Returns the object id that git gives or would give a file.
 pub(crate) fn object_id(file: &Path) -> Result<String, Failure> {
     let folder = file.parent().unwrap_or(file);

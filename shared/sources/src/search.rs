@@ -119,6 +119,8 @@ impl SchemaSet {
             }
         }
         self.unread.extend(other.unread.into_iter().map(|(file, one)| (root.join(file), one)));
+        // A hidden folder may be a path of its own.
+        self.unread.retain(|file, _| !self.entries.keys().any(|(read, _)| read == file));
         self.others.extend(other.others.into_iter().map(|(file, one)| (root.join(file), one)));
         Ok(())
     }
@@ -169,6 +171,11 @@ pub fn read_alone(file: &Path) -> Result<(&'static str, String), String> {
     let schemas = reader.read(file, Reason::Named(None)).map_err(|error| at(&error))?;
     let own = &schemas[outermost(&schemas).map_err(|failure| at(&failure))?];
     own.fault.as_ref().map_or_else(|| Ok((own.schema_type.name(), own.text.clone())), |why| Err(at(why)))
+}
+
+/// Returns whether a file without a known extension looks like a schema.
+fn is_of_other_syntax(tree: &FileTree<'_>, file: &Path) -> bool {
+    input::is_named_like_a_schema(file) || (input::is_json_dialect(file) && tree.may_hold_schema(file))
 }
 
 /// Splits `FILE#TYPE`, unless a file has that whole name.
@@ -337,7 +344,7 @@ impl Search {
                     error.to_string()
                 }
                 Some(Err(error)) => return Err(unreadable(&file, &error)),
-                None if input::is_named_like_a_schema(&file) => format!("it is not an {EXTENSIONS} file"),
+                None if is_of_other_syntax(tree, &file) => format!("it is not an {EXTENSIONS} file"),
                 None if file.is_symlink() && file.is_dir() => {
                     "it is a link to a folder; give that folder as a path".to_owned()
                 }
@@ -345,7 +352,23 @@ impl Search {
             };
             rest.unread.insert(key, Unread { label, why, digest: tree.digest(&file) });
         }
+        for file in tree.hidden_below(root) {
+            if !self.project.excludes(&file, root) && self.is_hidden_schema(&mut reader, &file) {
+                let (label, why) = (reader.label(&file), "it is hidden and was not given as a path".to_owned());
+                let key = file.strip_prefix(root).unwrap_or(&file).to_owned();
+                rest.unread.insert(key, Unread { label, why, digest: tree.digest(&file) });
+            }
+        }
         Ok(Listing { reader, layout, schemas, rest })
+    }
+
+    /// Hidden folders are full of settings, often with comments, so JSON and YAML count only with the keywords of a schema.
+    fn is_hidden_schema(&self, reader: &mut Reader<'_>, file: &Path) -> bool {
+        let Some(syntax) = Syntax::of(file) else { return is_of_other_syntax(reader.tree, file) };
+        let is_data_format = matches!(syntax, Syntax::Json | Syntax::Yaml);
+        let Ok(found) = reader.read(file, Reason::Found) else { return !is_data_format };
+        found.iter().any(|one| self.language.is_none_or(|only| only == one.schema_type))
+            && (!is_data_format || reader.tree.may_hold_schema(file))
     }
 
     fn linked(&self, listing: Listing<'_>) -> Result<SchemaSet, Failure> {

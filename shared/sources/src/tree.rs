@@ -1,7 +1,7 @@
 //! Files by absolute path, on the disk or in a git revision.
 
 use crate::git::{self, Blob, Repository};
-use crate::input::{EXTENSIONS, MAX_FILE_BYTES, Syntax, container};
+use crate::input::{self, EXTENSIONS, MAX_FILE_BYTES, Syntax, container};
 use registrar_client::Failure;
 use std::collections::{BTreeMap, HashSet};
 use std::fs::File;
@@ -10,6 +10,7 @@ use std::path::{Component, Path, PathBuf};
 
 /// How many links in a row are followed in a revision.
 const MAX_LINKS: usize = 8;
+const PACKAGES: &str = "node_modules";
 
 pub(crate) enum FileTree<'a> {
     Disk,
@@ -90,6 +91,28 @@ impl FileTree<'_> {
         let is_wanted = |file: &&PathBuf| file.strip_prefix(folder).is_ok_and(|rest| !rest.iter().any(is_skipped));
         Ok(blobs.keys().filter(is_wanted).cloned().collect())
     }
+
+    /// Returns the files that git tracks below a folder, and that [`Self::files_below`] leaves out for a hidden name.
+    pub(crate) fn hidden_below(&self, folder: &Path) -> Vec<PathBuf> {
+        let is_hidden = |file: &Path| {
+            let parts = || file.strip_prefix(folder).into_iter().flatten();
+            parts().any(is_skipped) && parts().all(|part| part != PACKAGES)
+        };
+        match self.revision_of(folder) {
+            Some((_, blobs)) => blobs.keys().filter(|file| is_hidden(file)).cloned().collect(),
+            None => git::tracked(folder).into_iter().filter(|file| is_hidden(file) && file.is_file()).collect(),
+        }
+    }
+
+    /// Returns whether a file of any extension may be a schema written in JSON, YAML or a dialect. Its text is never shown.
+    pub(crate) fn may_hold_schema(&self, path: &Path) -> bool {
+        let content = match self.revision_of(path) {
+            Some(_) => self.read(path),
+            None if path.is_file() => read_any(path),
+            None => return false,
+        };
+        content.map_or(true, |content| input::has_schema_words(path, &content.into_text()))
+    }
 }
 
 impl Content {
@@ -127,7 +150,7 @@ fn files_on_disk(folder: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 fn is_skipped(name: &std::ffi::OsStr) -> bool {
-    name.as_encoded_bytes().starts_with(b".") || name == "node_modules"
+    name.as_encoded_bytes().starts_with(b".") || name == PACKAGES
 }
 
 pub(crate) fn unreadable(path: &Path, error: &io::Error) -> Failure {

@@ -108,6 +108,21 @@ pub(crate) fn is_named_like_a_schema(path: &Path) -> bool {
     !is_leftover && (ends_like_one || parts.iter().any(|part| OTHERS.contains(part)))
 }
 
+/// Returns whether a file is JSON with comments, or JSON5. Most such files are settings.
+pub(crate) fn is_json_dialect(path: &Path) -> bool {
+    matches!(lower_name(path).rsplit_once('.'), Some((_, "jsonc" | "json5")))
+}
+
+/// Returns whether a text has the keywords of a schema, however it quotes them.
+pub(crate) fn has_schema_words(path: &Path, text: &str) -> bool {
+    const TYPES: [&str; 9] = ["object", "array", "string", "integer", "number", "boolean", "record", "enum", "fixed"];
+    const KEYWORDS: [&str; 8] = ["properties", "definitions", "$defs", "$ref", "enum", "allOf", "anyOf", "oneOf"];
+    let bare: String = text.chars().filter(|letter| !letter.is_whitespace() && !"\"'\\[".contains(*letter)).collect();
+    let has_keyword = TYPES.iter().any(|name| bare.contains(&format!("type:{name}")))
+        || KEYWORDS.iter().any(|keyword| bare.contains(&format!("{keyword}:")));
+    bare.contains("json-schema.org") || (has_keyword && !is_example(path))
+}
+
 fn is_example(path: &Path) -> bool {
     let folder = path.parent().map(lower_name).unwrap_or_default();
     ["examples", "samples", "fixtures", "testdata"].contains(&folder.as_str())

@@ -12,6 +12,8 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::PathBuf;
 use std::rc::Rc;
 
+pub(crate) const SUBJECT_TAKEN: &str = "SUBJECT_TAKEN";
+
 /// A schema of a file.
 pub(crate) struct Unit {
     pub(crate) schema: LinkedSchema,
@@ -209,7 +211,7 @@ impl Graph {
                     let why = format!(
                         "{first} and {label} both have the subject {subject}; exclude one, or name it in registrar.toml"
                     );
-                    unit.fault = Some(Finding::new("SUBJECT_TAKEN", why));
+                    unit.fault = Some(Finding::new(SUBJECT_TAKEN, why));
                 }
             }
         }

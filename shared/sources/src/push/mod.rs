@@ -13,7 +13,7 @@ pub use step::{Action, Step};
 use crate::registered::{self, cause_first};
 use crate::review::{Finding, SchemaReport, SubjectCheck, level_in};
 use crate::search::{Listing, Search};
-use crate::tree::FileTree;
+use crate::tree::{FileTree, real_path};
 use futures_util::{StreamExt, stream};
 use graph::{Graph, Unit};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
@@ -51,8 +51,13 @@ pub struct PushOptions {
 /// Reads the schemas at `paths`, and all that they import.
 pub(crate) fn read_tree(search: &Search, paths: &[PathBuf], note: fn(&str)) -> Result<Graph, Failure> {
     let (mut readers, mut all) = (Vec::new(), Vec::new());
-    for path in paths {
-        let Listing { reader, layout, schemas, rest } = search.list(&FileTree::Disk, "", path)?;
+    let real = paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
+    for (path, root) in paths.iter().zip(&real) {
+        let Listing { reader, layout, schemas, mut rest } = search.list(&FileTree::Disk, "", path)?;
+        // A hidden folder may be a path of its own.
+        for inner in real.iter().filter(|other| *other != root).filter_map(|other| other.strip_prefix(root).ok()) {
+            rest.unread.retain(|file, _| !file.starts_with(inner));
+        }
         if let Some(own) = schemas.iter().find(|own| layout.has_manifest(own.path())) {
             return Err(
                 Exit::Usage.because(format!("{} is a version beside a subject.json; use `registrar apply`", own.label))

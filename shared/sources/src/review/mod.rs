@@ -3,11 +3,13 @@
 mod history;
 mod locate;
 mod pairing;
+mod refusals;
 mod report;
 mod subject;
 mod verdict;
 
 pub use history::{Comparison, History};
+pub use refusals::refusals;
 pub use report::{Finding, Place, SchemaReport, Style, UpgradeOrder};
 pub use subject::SubjectCheck;
 pub(crate) use subject::level_in;

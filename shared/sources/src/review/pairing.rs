@@ -2,7 +2,7 @@
 
 use crate::input::json;
 use crate::search::{Entry, Key, SchemaSet};
-use registrar_formats::json_text::Value;
+use registrar_formats::json_text::{KeyOrder, Value};
 use registrar_model::SchemaType;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ type Marks = BTreeSet<String>;
 /// The keys of the earlier schemas, by the key of the new one.
 pub(super) type Pairs<'a> = BTreeMap<&'a Key, Vec<&'a Key>>;
 
-/// Pairs by configured subject, by path, by the names of types, and with `guesses` by similar fields.
+/// Pairs by configured subject, by path, by the names of types, and with `guesses` by similar fields or keywords, or the title.
 pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, guesses: bool) -> Pairs<'a> {
     let mut pairs = Pairs::new();
     for (key, entry) in new.asked() {
@@ -26,6 +26,9 @@ pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, guesses: bool) ->
     by_marks(&mut pairs, new, old, names, |shared, _| shared > 0);
     if guesses {
         by_marks(&mut pairs, new, old, features, |shared, all| shared > 0 && 2 * shared >= all);
+        // As for a rename in git, half of each file is enough, which is a third of what both have together.
+        by_marks(&mut pairs, new, old, keywords, |shared, all| shared > 0 && 3 * shared >= all);
+        by_marks(&mut pairs, new, old, title, |shared, _| shared > 0);
         add_merged(&mut pairs, new, old);
     }
     pairs
@@ -124,4 +127,28 @@ fn features(entry: &Entry) -> Marks {
     let file = own.path().file_stem().and_then(|stem| stem.to_str()).filter(|_| own.member.is_none());
     let marks = keys.map(|(key, _)| key).chain(fields).map(|name| format!("field {name}"));
     marks.chain(title.map(|name| format!("title {name}"))).chain(file.map(|name| format!("file {name}"))).collect()
+}
+
+/// Returns the paths of the values of a JSON Schema, each alone and with its value, without those that most schemas have.
+fn keywords(entry: &Entry) -> Marks {
+    let (own, mut marks) = (&entry.schema.own, Marks::new());
+    let Some(json) = json::read(&own.text).ok().filter(|_| own.schema_type == SchemaType::Json) else { return marks };
+    let mut open = vec![(String::new(), json.root())];
+    while let Some((path, value)) = open.pop() {
+        let before = open.len();
+        open.extend(value.members().map(|(key, member)| (format!("{path}/{key}"), member)));
+        open.extend(value.items().map(|item| (path.clone(), item)));
+        let is_usual = matches!(path.as_str(), "/$schema" | "/additionalProperties")
+            || (path == "/type" && value.as_str() == Some("object"));
+        if open.len() == before && !is_usual {
+            marks.extend([format!("{path} {}", value.to_text(KeyOrder::Kept)), path]);
+        }
+    }
+    marks
+}
+
+fn title(entry: &Entry) -> Marks {
+    let own = &entry.schema.own;
+    let json = json::read(&own.text).ok().filter(|_| own.schema_type == SchemaType::Json);
+    json.and_then(|json| Some(json.root().get("title")?.as_str()?.to_owned())).into_iter().collect()
 }

@@ -1,0 +1,69 @@
+//! What `push` would refuse in a tree whatever the registry has, such as two files for one subject.
+
+use super::history::History;
+use super::report::SchemaReport;
+use crate::push::graph::{Graph, SUBJECT_TAKEN, Unit};
+use crate::search::{Listing, Search};
+use crate::text::LinkedSchema;
+use crate::tree::FileTree;
+use registrar_client::Failure;
+use std::collections::{BTreeSet, HashMap};
+use std::path::PathBuf;
+
+/// Returns the reports of the files at `paths` that `push` would refuse. A tree without a `registrar.toml` may be registered in
+/// another way, so there a fault that the earlier versions have too is only a warning.
+pub fn refusals(
+    search: &Search,
+    paths: &[PathBuf],
+    histories: &[History],
+    note: fn(&str),
+) -> Result<Vec<SchemaReport>, Failure> {
+    let mut units = units_at(search, paths)?;
+    let histories: HashMap<_, _> = histories.iter().map(|one| (one.new.own.identity(), one)).collect();
+    let differs = |unit: &Unit, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool| {
+        let history = histories.get(&unit.schema.own.identity());
+        history.is_some_and(|one| !one.earlier.back().is_some_and(|old| is_same(old, &one.new)))
+    };
+    let newly_named = units.iter().filter(|unit| differs(unit, has_same_name));
+    let new_subjects: BTreeSet<_> = newly_named.flat_map(|unit| unit.subjects.clone()).collect();
+    let mut reports = Vec::new();
+    for unit in &mut units {
+        let Some(finding) = unit.fault.take() else { continue };
+        let is_new = if finding.kind == SUBJECT_TAKEN {
+            unit.subjects.iter().any(|subject| new_subjects.contains(subject))
+        } else {
+            differs(unit, has_same_imports)
+        };
+        let label = &unit.schema.own.label;
+        if is_new || search.project.exists() {
+            reports.push(SchemaReport::failed(label, "refused", finding));
+        } else {
+            note(&format!("warning: push would refuse {label}: {}", finding.message));
+        }
+    }
+    Ok(reports)
+}
+
+/// The versions in the layout of `apply` are left out, since they share their subject on purpose.
+fn units_at(search: &Search, paths: &[PathBuf]) -> Result<Vec<Unit>, Failure> {
+    let (mut readers, mut all) = (Vec::new(), Vec::new());
+    for path in paths {
+        let Listing { reader, layout, mut schemas, .. } = search.list(&FileTree::Disk, "", path)?;
+        schemas.retain(|own| layout.version(own.path()).is_none());
+        all.extend(schemas.into_iter().map(|own| (readers.len(), own)));
+        readers.push(reader);
+    }
+    let mut graph = Graph::new(&mut readers, all, &search.project, search.project.context())?;
+    graph.refuse_shared_subjects();
+    Ok(graph.units)
+}
+
+fn has_same_name(old: &LinkedSchema, new: &LinkedSchema) -> bool {
+    let name = new.own.record_name();
+    old.own.record_name() == name && (name.is_some() || old.own.path().file_name() == new.own.path().file_name())
+}
+
+fn has_same_imports(old: &LinkedSchema, new: &LinkedSchema) -> bool {
+    let names = |one: &LinkedSchema| one.references.iter().map(|text| text.name.clone()).collect::<BTreeSet<_>>();
+    names(old) == names(new)
+}
