@@ -123,6 +123,9 @@ def test_another_type_is_mapped_by_a_flag(registrar):
     ([], '[{"id": 1}]', "an array is taken as one sample"),
     ([], '{"a": {"b": null}}', "/a/b has no value but null"),
     ([], '{"a": 18446744073709551615}', "/a is a double, which rounds"),
+    ([], '{"a": [0.5, 0.10000000000000000001], "b": 1.5}', "/a/* is a double, which rounds its numbers with more digits"),
+    ([], '{"a": 99999999999999.999}', "/a is a double, which rounds"),
+    ([], '{"a": 1e-400}', "/a is a double, which rounds"),
     (["--columns", "-"], "name,type\na,int", "all fields are nullable"),
     (["--columns", "-"], "name,type,nulls_ok\na,int,0", '"nulls_ok" is not known'),
     (["--columns", "-"], "a,numeric,no\nb,numeric,no", "a, b: numeric is a string"),
@@ -235,3 +238,9 @@ def test_the_route_names_its_guesses_in_a_body_that_can_be_registered(serve):
     inferred = client.post("/x/infer", {"samples": [{"user-id": 1}]}).json
     assert "user-id" in inferred["notes"][0]
     assert client.post("/subjects/s/versions", inferred).status == 200
+
+
+def test_a_number_that_a_double_prints_again_gets_no_note(registrar, tmp_path):
+    (tmp_path / "a.json").write_text('{"a": "0.10000000000000000001", "b": [0.1, 0.30000000000000004, -1.500000000000000000, 25E-300]}')
+    done = registrar("infer", "a.json")
+    assert (fields(done), done.stderr) == ("a:string b:[double]", "")

@@ -53,6 +53,18 @@ def test_a_message_with_unknown_fields_becomes_the_next_version(registry, subjec
     assert registry.decode(registry.lines("encode", "--subject", subject, input=sample)[0]) == [SAMPLE]
 
 
+@pytest.mark.parametrize(("removed", "number"), [
+    ("string b = 7 [deprecated = true];", 8),
+    ("oneof o { string b = 7; } enum E { Z = 0; F = 50; } message N { string c = 60; }", 8),
+])
+def test_a_number_of_an_earlier_version_is_not_used_again(registry, removed, number):
+    name = f"extended{next(registry.numbers)}"
+    registry.lines("config", name, "--level", "NONE")
+    for fields in (removed, ""):
+        registry.add(f'syntax = "proto3"; message M {{ string a = 1; {fields} }}', "PROTOBUF", subject=name)
+    assert f"  optional bool paid = {number};" in registry.lines("infer", "--extend", name, input='{"paid": true}')
+
+
 def test_another_message_is_named(registry, subject):
     lines = registry.lines("infer", "--extend", subject, "--message-type", "Gift", input='{"textId": "a", "size": 1}')
     assert lines[-2:] == ["  optional int64 size = 20000;", "}"]

@@ -93,6 +93,19 @@ struct Made {
     notes: Vec<String>,
 }
 
+/// Returns the Protobuf texts of a subject. Records of soft-deleted versions are still in topics, so those count too.
+async fn protobuf_versions(client: &RegistryClient, subject: &str) -> Result<Vec<String>, Failure> {
+    let mut texts = Vec::new();
+    for number in client.list(calls::versions(subject).with("deleted", true)).await? {
+        let Whole { typed, .. }: Whole<SchemaString<'static>> =
+            client.schema(calls::version(subject, number).flag("deleted", true).read_as()).await?;
+        if typed.schema_type == SchemaType::Protobuf.name() {
+            texts.push(typed.schema.into_owned());
+        }
+    }
+    Ok(texts)
+}
+
 impl Infer {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let unnamed = || Exit::Usage.because("--register needs a subject, unless --extend names one");
@@ -142,7 +155,8 @@ impl Infer {
             Some(file) => latest.with_table(&self.table(file, "Column")?),
             None if schema_type == SchemaType::Protobuf || self.message_type.is_some() => {
                 let referenced = client.referenced_texts(Some(subject), typed.references).await?;
-                latest.with_messages(&self.samples(SchemaType::Avro)?, &referenced, self.message_type.as_deref())
+                let (samples, versions) = (self.samples(SchemaType::Avro)?, protobuf_versions(client, subject).await?);
+                latest.with_messages(&samples, &referenced, self.message_type.as_deref(), &versions)
             }
             None => latest.with_samples(&self.samples(schema_type)?),
         };
@@ -172,7 +186,7 @@ impl Infer {
             let (name, input) = open(file)?;
             let mut text = TextStream::new(input);
             text.fill_buf().and_then(registrar_text::check_start).map_err(|error| format!("{name}: {error}"))?;
-            // The parser reads byte by byte, which only a `BufReader` does without a call for each.
+            // The parser reads byte by byte, which is fastest from a `BufReader`.
             let read = samples.read(BufReader::new(text), if self.items { TopArray::Items } else { TopArray::Sample });
             read.map_err(|error| match error.classify() {
                 Category::Io => format!("{name}: {error}").into(),

@@ -75,9 +75,7 @@ impl Inference {
             (JsonKind::Null | JsonKind::Boolean | JsonKind::String, _) => kind.name().into(),
             (JsonKind::Integer, _) => "long".into(),
             (JsonKind::Number, _) => {
-                if observed.has_large_number {
-                    self.notes.push(format!("{} is a double, which rounds its numbers above 2^53", shown(path)));
-                }
+                self.notes.extend(observed.rounding(path));
                 "double".into()
             }
             (JsonKind::Array, _) => {

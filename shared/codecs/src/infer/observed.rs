@@ -3,8 +3,10 @@
 use super::avro::is_name;
 use super::{MAX_SAMPLE_DEPTH, MAX_TYPES};
 use crate::error::{CodecError, Result};
+use crate::text::{Digits, finite};
 use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
@@ -44,6 +46,8 @@ impl JsonKind {
 pub(super) struct Observed {
     seen: BTreeSet<JsonKind>,
     pub(super) has_large_number: bool,
+    /// Whether the nearest double of a number prints with other digits.
+    has_inexact_number: bool,
     /// Whether an integer needs more than the 32 bits of Avro's `int`.
     pub(super) has_long: bool,
     /// The items of all arrays, if there were any.
@@ -70,10 +74,18 @@ impl Observed {
         member.holders == self.objects
     }
 
+    /// Returns the note for a place that becomes a double, if that changes a number.
+    pub(super) fn rounding(&self, path: &str) -> Option<String> {
+        let which = if self.has_large_number { "above 2^53" } else { "with more digits than it holds" };
+        (self.has_large_number || self.has_inexact_number)
+            .then(|| format!("{} is a double, which rounds its numbers {which}", shown(path)))
+    }
+
     /// Adds what was seen at another place.
     pub(super) fn merge(&mut self, other: Self) {
         self.seen.extend(other.seen);
         self.has_large_number |= other.has_large_number;
+        self.has_inexact_number |= other.has_inexact_number;
         self.has_long |= other.has_long;
         self.objects += other.objects;
         self.holders += other.holders;
@@ -130,7 +142,15 @@ impl Reading {
 pub(super) struct Observer<'a> {
     pub(super) place: &'a mut Observed,
     pub(super) reading: &'a mut Reading,
+    /// The text of the last number, which the parser does not tell. It is empty for samples that have no text.
+    pub(super) written: &'a RefCell<String>,
     pub(super) depth: usize,
+}
+
+fn is_inexact(written: &str) -> bool {
+    let is_short = written.len() <= f64::DIGITS as usize && !written.contains(['e', 'E']);
+    !is_short
+        && finite::<f64>(written).and_then(|double| Digits::parse(&format!("{double:e}"))) != Digits::parse(written)
 }
 
 impl Observer<'_> {
@@ -186,21 +206,22 @@ impl<'de> Visitor<'de> for Observer<'_> {
 
     fn visit_f64<E: de::Error>(mut self, number: f64) -> std::result::Result<(), E> {
         self.place.has_large_number |= number.abs() > 2_f64.powi(53);
+        self.place.has_inexact_number = self.place.has_inexact_number || is_inexact(&self.written.borrow());
         self.saw(JsonKind::Number)
     }
 
     fn visit_seq<A: SeqAccess<'de>>(mut self, mut items: A) -> std::result::Result<(), A::Error> {
         self.saw(JsonKind::Array)?;
-        let Self { place, reading, depth } = self;
+        let Self { place, reading, written, depth } = self;
         let mut seen = place.items.take().unwrap_or_default();
-        while items.next_element_seed(Observer { place: &mut seen, reading, depth: depth + 1 })?.is_some() {}
+        while items.next_element_seed(Observer { place: &mut seen, reading, written, depth: depth + 1 })?.is_some() {}
         place.items = Some(seen).filter(|items| !items.seen.is_empty());
         Ok(())
     }
 
     fn visit_map<A: MapAccess<'de>>(mut self, mut members: A) -> std::result::Result<(), A::Error> {
         self.saw(JsonKind::Object)?;
-        let Self { place, reading, depth } = self;
+        let Self { place, reading, written, depth } = self;
         place.objects += 1;
         let holder = place.objects;
         while let Some(name) = members.next_key::<String>()? {
@@ -214,7 +235,7 @@ impl<'de> Visitor<'de> for Observer<'_> {
                 member.holders += usize::from(std::mem::replace(&mut member.last_holder, holder) != holder);
                 member
             };
-            members.next_value_seed(Observer { place: member, reading, depth: depth + 1 })?;
+            members.next_value_seed(Observer { place: member, reading, written, depth: depth + 1 })?;
         }
         Ok(())
     }

@@ -6,8 +6,9 @@ use crate::error::{CodecError, Result};
 use registrar_model::SchemaType;
 use serde::de::{DeserializeSeed, Deserializer, SeqAccess, Visitor};
 use serde_json::Value;
+use std::cell::RefCell;
 use std::fmt;
-use std::io::BufRead;
+use std::io::{self, BufRead, Read};
 
 /// What an array at the top of a text is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,17 +37,18 @@ impl Samples {
 
     /// Adds one sample.
     pub fn add(&mut self, sample: &Value) -> Result<()> {
-        self.observer().deserialize(sample).map_err(CodecError::new)
+        self.observer(&RefCell::default()).deserialize(sample).map_err(CodecError::new)
     }
 
     /// Adds the JSON values that follow each other in a text. The error tells whether reading failed, the text is no JSON, or a
     /// sample exceeds a limit.
     pub fn read(&mut self, text: impl BufRead, top_array: TopArray) -> serde_json::Result<()> {
-        let mut parser = serde_json::Deserializer::from_reader(text);
+        let written = &RefCell::default();
+        let mut parser = serde_json::Deserializer::from_reader(NumberTap { text, written, is_in_number: false });
         loop {
             match (parser.end(), top_array) {
-                (Err(more), TopArray::Sample) if more.is_syntax() => self.observer().deserialize(&mut parser)?,
-                (Err(more), TopArray::Items) if more.is_syntax() => parser.deserialize_seq(Items(self))?,
+                (Err(more), TopArray::Sample) if more.is_syntax() => self.observer(written).deserialize(&mut parser)?,
+                (Err(more), TopArray::Items) if more.is_syntax() => parser.deserialize_seq(Items(self, written))?,
                 (end, _) => return end,
             }
         }
@@ -66,12 +68,39 @@ impl Samples {
         if self.reading.samples == 0 { Err(CodecError::new("there are no samples")) } else { Ok(&self.top) }
     }
 
-    fn observer(&mut self) -> Observer<'_> {
-        Observer { place: &mut self.top, reading: &mut self.reading, depth: 0 }
+    fn observer<'a>(&'a mut self, written: &'a RefCell<String>) -> Observer<'a> {
+        Observer { place: &mut self.top, reading: &mut self.reading, written, depth: 0 }
     }
 }
 
-struct Items<'a>(&'a mut Samples);
+/// Hands a text to the parser byte by byte, and keeps the last run of the characters of a number. The parser looks one byte ahead,
+/// so that run is the number which it has just read.
+struct NumberTap<'a, R> {
+    text: R,
+    written: &'a RefCell<String>,
+    is_in_number: bool,
+}
+
+impl<R: BufRead> Read for NumberTap<'_, R> {
+    #[inline]
+    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
+        let (Some(place), Some(&byte)) = (out.first_mut(), self.text.fill_buf()?.first()) else { return Ok(0) };
+        self.text.consume(1);
+        *place = byte;
+        let is_of_number = matches!(byte, b'0'..=b'9' | b'-' | b'+' | b'.' | b'e' | b'E');
+        if is_of_number {
+            let mut written = self.written.borrow_mut();
+            if !self.is_in_number {
+                written.clear();
+            }
+            written.push(byte.into());
+        }
+        self.is_in_number = is_of_number;
+        Ok(1)
+    }
+}
+
+struct Items<'a>(&'a mut Samples, &'a RefCell<String>);
 
 impl<'de> Visitor<'de> for Items<'_> {
     type Value = ();
@@ -81,7 +110,7 @@ impl<'de> Visitor<'de> for Items<'_> {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> std::result::Result<(), A::Error> {
-        while items.next_element_seed(self.0.observer())?.is_some() {}
+        while items.next_element_seed(self.0.observer(self.1))?.is_some() {}
         Ok(())
     }
 }

@@ -38,23 +38,24 @@ impl LatestSchema<'_> {
     /// Adds the members that the samples have and the schema lacks. A member of another kind than its field is refused.
     pub fn with_samples(self, samples: &Samples) -> Result<Extended> {
         if self.schema_type == SchemaType::Protobuf {
-            return self.with_messages(samples, &[], None);
+            return self.with_messages(samples, &[], None, &[]);
         }
         let extend = if self.schema_type == SchemaType::Avro { avro::with_samples } else { json::with_samples };
         self.changed(|schema| extend(schema, samples.top()?))
     }
 
     /// Does that for Protobuf, with samples that were read for Avro, which has the same names. `references` and `message_type` are
-    /// as for a [`Codec`].
+    /// as for a [`Codec`]. New fields get numbers above those in `versions`, the texts of the subject's versions.
     pub fn with_messages(
         self,
         samples: &Samples,
         references: &[NamedText],
         message_type: Option<&str>,
+        versions: &[String],
     ) -> Result<Extended> {
         let codec = Codec::new(self.schema_type, self.text, references)?;
         let codec = codec.as_protobuf().ok_or_else(|| CodecError::new("only Protobuf has message types"))?;
-        let extended = protobuf::with_samples(self.text, codec, message_type, samples.top()?)?;
+        let extended = protobuf::with_samples(self.text, codec, message_type, versions, samples.top()?)?;
         Codec::new(self.schema_type, &extended.text, references)
             .map_err(|error| error.prefixed("with the new fields"))?;
         Ok(extended)

@@ -10,6 +10,8 @@ pub(super) struct Body<'a> {
     pub(super) end: usize,
     /// How many messages are around it.
     pub(super) depth: usize,
+    /// The highest number of a field, also in earlier versions.
+    pub(super) highest: u64,
     /// The numbers that are reserved, or left to extensions.
     pub(super) kept_numbers: Vec<RangeInclusive<u64>>,
     /// The names that are reserved, or are those of a `oneof` or a type.
@@ -30,7 +32,8 @@ impl<'a> ProtoText<'a> {
         let (mut found, mut package, mut closed) = (Self::default(), String::new(), Vec::new());
         // Braces that are not those of a message are `None`.
         let mut open: Vec<Option<(String, Body<'a>)>> = Vec::new();
-        let mut statement = Vec::new();
+        // How many braces are open directly inside the last `oneof`.
+        let (mut statement, mut in_oneof) = (Vec::new(), None);
         for (at, token) in tokens(text) {
             if !matches!(token, "{" | "}" | ";" | "[") {
                 found.words.insert(token);
@@ -43,7 +46,15 @@ impl<'a> ProtoText<'a> {
                 (Some(Some((_, body))), words) => body.note(words),
                 _ => {}
             }
+            let owner = open.iter_mut().rev().enumerate().find_map(|(up, one)| Some((up, &mut one.as_mut()?.1)));
+            if let (Some((up, body)), [first, .., "=", last]) = (owner, &statement[..])
+                && *first != "option"
+                && (up == 0 || in_oneof == Some(body.depth + up + 1))
+            {
+                body.highest = body.highest.max(number(last).unwrap_or(0));
+            }
             if token == "{" {
+                in_oneof = matches!(statement[..], ["oneof", _]).then_some(open.len() + 1).or(in_oneof);
                 let name = match (open.last(), &statement[..]) {
                     (None, ["message", name]) => Some((*name).to_owned()),
                     (Some(Some((outer, _))), ["message", name]) => Some(format!("{outer}.{name}")),
@@ -51,12 +62,24 @@ impl<'a> ProtoText<'a> {
                 };
                 open.push(name.map(|name| (name, Body { depth: open.len(), ..Body::default() })));
             } else if token == "}" {
+                in_oneof = in_oneof.filter(|&braces| braces < open.len());
                 closed.extend(open.pop().flatten().map(|(name, body)| (name, Body { end: at, ..body })));
             }
             statement.clear();
         }
         found.bodies = closed.into_iter().map(|(name, body)| (format!("{package}{name}"), body)).collect();
         found
+    }
+
+    /// Keeps new fields and messages from the numbers and type names of an earlier version, whose records may still be read.
+    pub(super) fn remember(&mut self, earlier: &'a str) {
+        let Self { bodies, words, .. } = Self::read(earlier);
+        self.words.extend(words);
+        for (name, before) in bodies {
+            if let Some(body) = self.bodies.get_mut(&name) {
+                body.highest = body.highest.max(before.highest);
+            }
+        }
     }
 }
 

@@ -18,9 +18,13 @@ pub(super) fn with_samples(
     text: &str,
     codec: &ProtobufCodec,
     message_type: Option<&str>,
+    versions: &[String],
     top: &Observed,
 ) -> Result<Extended> {
-    let (plan, root, source) = (codec.plan(), codec.named(message_type)?, ProtoText::read(text));
+    let (plan, root, mut source) = (codec.plan(), codec.named(message_type)?, ProtoText::read(text));
+    for version in versions {
+        source.remember(version);
+    }
     let mut walk = Walk { plan, source: &source, additions: Additions::default(), notes: Vec::new() };
     if message_type.is_none() && source.bodies.values().filter(|body| body.depth == 0).count() > 1 {
         walk.notes.push(format!("the samples are taken as {}, the first message", plan.messages[root].name));
@@ -42,7 +46,7 @@ pub(super) fn with_samples(
     for (body, lines) in &edits {
         body.append(&mut text, lines);
     }
-    if !edits.is_empty() {
+    if !edits.is_empty() && versions.is_empty() {
         writer.notes.push("an earlier version may have used a new number without reserving it; lint finds that".into());
     }
     Ok(Extended { text: text.trim_end().to_owned(), notes: writer.notes })
@@ -184,7 +188,7 @@ impl Writer<'_> {
 
     /// Returns the fields that follow `old`, and then the messages that they need.
     fn lines(&mut self, old: &[&Field], body: &Body<'_>, members: &[Member<'_>]) -> Result<Vec<String>> {
-        let mut number = old.iter().map(|field| field.number).max().unwrap_or(0);
+        let mut number = old.iter().map(|field| field.number).fold(body.highest, u64::max);
         let mut taken: HashSet<_> = old.iter().map(|field| folded(&field.name)).collect();
         taken.extend(
             body.kept_names.iter().filter(|name| !name.starts_with(char::is_uppercase)).map(|name| folded(name)),
@@ -233,9 +237,7 @@ impl Writer<'_> {
             JsonKind::String => "string".to_owned(),
             JsonKind::Integer => "int64".to_owned(),
             JsonKind::Number => {
-                if observed.has_large_number {
-                    self.notes.push(format!("{path} is a double, which rounds its numbers above 2^53"));
-                }
+                self.notes.extend(observed.rounding(path));
                 "double".to_owned()
             }
             JsonKind::Object if observed.map.is_none() => {
