@@ -8,6 +8,9 @@ use registrar_formats::{NamedText, Schema, Strictness};
 use registrar_model::{SchemaId, SchemaType, Version};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+/// The end of the finding about a reference to a version that does not exist.
+pub(crate) const MISSING: &str = "which is missing";
+
 /// Returns what is wrong with ids, numbers and references.
 pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
     let ordered: BTreeSet<_> = waves(inventory).into_iter().flatten().collect();
@@ -24,7 +27,7 @@ pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
             found("id", format!("or its id {} is out of range", version.id));
         }
         for target in version.content.targets(key).filter(|target| !inventory.versions.contains_key(target)) {
-            found("reference", format!("refers to {target}, which is missing"));
+            found("reference", format!("refers to {target}, {MISSING}"));
         }
         if !ordered.contains(key) {
             found("reference", "has circular references".to_owned());

@@ -165,8 +165,28 @@ fn call(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
     }
 }
 
-/// Finds the KEKs that the rules of a source name, which neither that source nor the target has.
-pub(super) async fn missing_keks(api: &Api, source: &Inventory) -> Result<Vec<Finding>, Failure> {
+/// Returns a warning for each shared KEK whose DEKs the target does not unwrap. Clients without access to the KMS rely on that.
+pub(super) async fn locked_keks(api: &Api, source: &Inventory) -> Result<Vec<String>, Failure> {
+    let (mut asked, mut warnings) = (BTreeSet::new(), Vec::new());
+    for (key, dek) in source.entries_of(EntryKind::Dek).filter(|(_, dek)| dek["deleted"] != true) {
+        let name = text(&dek["kekName"]);
+        let is_shared = source.entries.get(&EntryKey::kek_of(dek)).is_some_and(|kek| kek["shared"] == true);
+        if !is_shared || !asked.insert(name) {
+            continue;
+        }
+        let call =
+            key_registry::dek(name, shown(&key.scope), &dek["version"]).with("algorithm", text(&dek["algorithm"]));
+        if api.find(call.read_as::<Value>()).await?.is_some_and(|answer| answer["keyMaterial"].is_null()) {
+            warnings.push(format!(
+                "warning: the KEK {name} is shared, but the target does not unwrap its DEKs for this caller; check its KMS settings before clients switch"
+            ));
+        }
+    }
+    Ok(warnings)
+}
+
+/// Returns the KEKs that rules and metadata name, each with the scope that names it.
+pub(super) fn named_keks(source: &Inventory) -> BTreeSet<(&Subject, &str)> {
     let of_versions = source.versions.iter().flat_map(|(key, one)| {
         one.content.metadata.iter().chain(&one.content.rule_set).map(move |value| (&key.subject, value))
     });
@@ -178,6 +198,12 @@ pub(super) async fn missing_keks(api: &Api, source: &Inventory) -> Result<Vec<Fi
             value.as_array().into_iter().flatten().chain(value.as_object().into_iter().flat_map(|all| all.values()));
         open.extend(inner.map(|inner| (subject, inner)));
     }
+    named
+}
+
+/// Finds the KEKs that the rules of a source name, which neither that source nor the target has.
+pub(super) async fn missing_keks(api: &Api, source: &Inventory) -> Result<Vec<Finding>, Failure> {
+    let mut named = named_keks(source);
     named.retain(|(_, name)| !source.entries.contains_key(&EntryKey::of_registry(EntryKind::Kek, *name)));
     let known = if named.is_empty() { None } else { api.list(calls::keks()).await? }.unwrap_or_default();
     let why = "the target lacks it, so encrypted fields cannot be read; import from the source's URL with permission to read KEKs and DEKs";

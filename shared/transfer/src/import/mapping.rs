@@ -1,5 +1,6 @@
 //! What an import leaves out, and the names that it changes.
 
+use super::entry_plan::named_keks;
 use super::skip_list;
 use crate::entries::{EntryKey, EntryKind};
 use crate::inventory::{Inventory, SettingKind, scope_of, shown};
@@ -9,6 +10,9 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
+
+/// The members of a configuration that name another subject.
+const ALIASES: [&str; 2] = ["alias", "aliasForDeks"];
 
 /// What an import leaves out, and the names that it changes.
 // A state file has the checksum of the `Debug` text, so a change of the fields makes an unfinished watch forget what it has copied.
@@ -31,6 +35,15 @@ pub struct Mapping {
 fn has(patterns: &[NamePattern], scope: &Subject) -> bool {
     let name = shown(scope);
     patterns.iter().any(|pattern| pattern.matches(&name))
+}
+
+/// `*=new-*` must not turn the context of a subject into a part of its name.
+fn fits(old: &NamePattern, subject: &Subject) -> bool {
+    old.matches(&shown(subject)) && Subject::parse(old.stem()).context() == subject.context()
+}
+
+fn spelled(pattern: &NamePattern) -> String {
+    format!("{}{}", pattern.stem(), if matches!(pattern, NamePattern::Prefix(_)) { "*" } else { "" })
 }
 
 impl Mapping {
@@ -69,22 +82,41 @@ impl Mapping {
         source.leave_out("skipped subjects", skipped.iter().filter(|scope| !scope.is_context()).count());
         let names: Vec<_> = skipped.iter().map(shown).collect();
         for pattern in self.skip.iter().filter(|pattern| !names.iter().any(|name| pattern.matches(name))) {
-            let star = if matches!(pattern, NamePattern::Prefix(_)) { "*" } else { "" };
-            source
-                .notes
-                .insert(format!("warning: `{}{star}` is to be skipped, and matches no subject", pattern.stem()));
+            source.notes.insert(format!("warning: `{}` is to be skipped, and matches no subject", spelled(pattern)));
+        }
+    }
+
+    /// Notes each renaming that changes nothing, and each alias that loses its subject.
+    pub(super) fn note_names(&self, source: &mut Inventory) {
+        if self.rename.is_empty() && self.map_context.is_empty() && self.skip.is_empty() {
+            return;
+        }
+        let mut scopes = source.scopes();
+        scopes.extend(source.entries.keys().map(|key| &key.scope).chain(&source.skipped).cloned());
+        for (old, _) in self.rename.iter().filter(|(old, _)| !scopes.iter().any(|scope| fits(old, scope))) {
+            source.notes.insert(format!("warning: `{}` is to be renamed, and matches no subject", spelled(old)));
+        }
+        let contexts: BTreeSet<_> = scopes.iter().map(|scope| self.renamed(scope).context().clone()).collect();
+        for (old, _) in self.map_context.iter().filter(|(old, _)| !contexts.contains(old)) {
+            source.notes.insert(format!("warning: the context `{}` is to be mapped, and has no subject", old.as_str()));
+        }
+        for scope in scopes.iter().filter(|scope| !self.skips(scope)) {
+            for target in alias_targets(source, scope).into_iter().filter(|target| self.skips(target)) {
+                source.notes.insert(format!("warning: {scope} is an alias of {target}, which is skipped"));
+            }
+        }
+    }
+
+    fn renamed(&self, subject: &Subject) -> Subject {
+        match self.rename.iter().find(|(old, _)| fits(old, subject)) {
+            Some((old, new)) => Subject::parse(&shown(subject).replacen(old.stem(), new.stem(), 1)),
+            None => subject.clone(),
         }
     }
 
     /// Returns the name on the target.
     pub(super) fn subject(&self, subject: &Subject) -> Subject {
-        let name = shown(subject);
-        // `*=new-*` must not turn the context of a subject into a part of its name.
-        let fits = |old: &NamePattern| old.matches(&name) && Subject::parse(old.stem()).context() == subject.context();
-        let renamed = match self.rename.iter().find(|(old, _)| fits(old)) {
-            Some((old, new)) => Subject::parse(&name.replacen(old.stem(), new.stem(), 1)),
-            None => subject.clone(),
-        };
+        let renamed = self.renamed(subject);
         Subject::parse(&format!("{}{}", self.context(renamed.context()).qualified(), renamed.name()))
     }
 
@@ -100,9 +132,11 @@ impl Mapping {
                 return Err(format!("{other} and {subject} would both be named {}", self.subject(subject)));
             }
         }
+        let named = named_keks(&source).into_iter().filter(|(scope, _)| !self.skips(scope));
+        let named = named.map(|(_, name)| EntryKey::of_registry(EntryKind::Kek, name)).collect();
         let Inventory { notes, left_out, hides_keks, is_part, .. } = source;
         let mut mapped = Inventory { notes, left_out, hides_keks, is_part, ..Inventory::default() };
-        self.map_entries(source.entries, &mut mapped)?;
+        self.map_entries(source.entries, named, &mut mapped)?;
         for (key, mut version) in source.versions.into_iter().filter(|(key, _)| !self.skips(&key.subject)) {
             self.map_references(&key, &mut version, &mut mapped)?;
             mapped.insert(VersionKey { subject: self.subject(&key.subject), number: key.number }, version);
@@ -116,7 +150,13 @@ impl Mapping {
         Ok(mapped)
     }
 
-    fn map_entries(&self, entries: BTreeMap<EntryKey, Value>, mapped: &mut Inventory) -> Result<(), String> {
+    /// `used` has the KEKs that the remaining rules name. Their producers need them even before the first DEK.
+    fn map_entries(
+        &self,
+        entries: BTreeMap<EntryKey, Value>,
+        mut used: BTreeSet<EntryKey>,
+        mapped: &mut Inventory,
+    ) -> Result<(), String> {
         let renames = !self.rename.is_empty() || !self.map_context.is_empty();
         let keeps_rules =
             renames || self.keeps(SettingKind::Config, &Subject::parse("")) || self.skips(&Subject::parse(""));
@@ -138,7 +178,7 @@ impl Mapping {
                 }
             }
         }
-        let used: BTreeSet<_> = mapped.entries_of(EntryKind::Dek).map(|(_, dek)| EntryKey::kek_of(dek)).collect();
+        used.extend(mapped.entries_of(EntryKind::Dek).map(|(_, dek)| EntryKey::kek_of(dek)));
         let dropped = unused.difference(&used).filter_map(|kek| mapped.entries.remove(kek)).count();
         mapped.leave_out("KEKs that only skipped subjects use", dropped);
         Ok(())
@@ -205,7 +245,8 @@ impl Mapping {
                 "{old} has a STRONG association, which prescribes its name; keep the name, or skip it"
             ));
         }
-        if let Some(Value::String(alias)) = value.get_mut("alias") {
+        for member in ALIASES {
+            let Some(Value::String(alias)) = value.get_mut(member) else { continue };
             let target = self.subject(&alias_target(old, alias));
             if alias_target(&scope, alias) != target {
                 let is_near = target.context() == scope.context();
@@ -221,6 +262,13 @@ impl Mapping {
         }
         mapped.set(kind, scope, value)
     }
+}
+
+/// Returns the subjects that answer for this one, or hold its DEKs.
+pub(super) fn alias_targets(source: &Inventory, subject: &Subject) -> Vec<Subject> {
+    let config = source.setting(SettingKind::Config, subject);
+    let names = ALIASES.into_iter().filter_map(|member| config?[member].as_str());
+    names.map(|alias| alias_target(subject, alias)).collect()
 }
 
 /// Applies rest-api.md §2.5.

@@ -7,6 +7,7 @@ use crate::config;
 use crate::finding::Finding;
 use crate::inventory::{IMPORT, Inventory, LEVEL, SettingKey, SettingKind, scope_of};
 use crate::order::waves;
+use crate::soundness::MISSING;
 use crate::version::{StoredVersion, VersionKey};
 use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
@@ -49,9 +50,13 @@ impl ImportPlan {
             && !self.forced.contains(subject)
     }
 
-    /// Returns whether a conflict keeps the import from writing. A text that cannot be read stops only its subject and referrers.
+    /// Returns whether a conflict keeps the import from writing. A text that cannot be read, or that lacks a reference, stops only
+    /// its subject and referrers.
     pub(super) fn is_blocked(&self) -> bool {
-        self.conflicts.iter().any(|conflict| conflict.kind != "text" && !conflict.message.ends_with(IN_CONFLICT))
+        let is_local = |conflict: &Finding| {
+            conflict.kind == "text" || [IN_CONFLICT, MISSING].iter().any(|end| conflict.message.ends_with(end))
+        };
+        !self.conflicts.iter().all(is_local)
     }
 
     /// Returns a version for each write that it gets, the removals left aside.
@@ -82,6 +87,7 @@ impl Preflight<'_> {
         }
         self.check_ids(&mut plan);
         self.check_deletes(&mut plan);
+        self.check_associated_deletes(&mut plan);
         self.check_associations(&mut plan);
         let changed: BTreeSet<_> = plan.changed_versions().chain(&plan.removals).map(|key| &key.subject).collect();
         let obstacles: Vec<_> = changed.into_iter().filter_map(|subject| self.obstacle(subject)).collect();
@@ -162,6 +168,20 @@ impl Preflight<'_> {
         }
     }
 
+    /// An associated subject must keep a live version. Removals come before new versions, and soft deletes after them.
+    fn check_associated_deletes(&self, plan: &mut ImportPlan) {
+        for (subject, _) in self.target.settings_of(SettingKind::Associations) {
+            let stays_live = self.source.versions_of(subject).any(|(_, wanted)| !wanted.deleted);
+            let goes =
+                |key: &VersionKey| plan.removals.contains(key) || (!stays_live && plan.soft_deletes.contains(key));
+            let mut live = self.target.versions_of(subject).filter(|(_, found)| !found.deleted).peekable();
+            if live.peek().is_some() && live.all(|(key, _)| goes(key)) {
+                let why = "it is deleted on the source, and has an association on the target; delete that association";
+                plan.conflicts.push(Finding::new("associations", subject, why));
+            }
+        }
+    }
+
     fn check_associations(&self, plan: &mut ImportPlan) {
         let taken = associations(self.target);
         for (place, wanted) in associations(self.source) {
@@ -238,12 +258,14 @@ impl Preflight<'_> {
             let is_alias = *kind == SettingKind::Config && (self.source.is_alias(scope) || self.target.is_alias(scope));
             let conflict = |why| Finding::new(if is_alias { "alias" } else { kind.name() }, scope, why);
             let is_new = *kind != SettingKind::Context && !self.journal.knows(&Mark::setting(key, None));
+            // The versions behind an alias that a watch has copied are in conflict until the watch has removed it.
+            let lifts_alias = self.follows && is_alias && !self.source.is_alias(scope);
             match needed {
                 Err(why) => plan.conflicts.push(conflict(why)),
                 Ok(true) if is_new && foreign.contains(scope) => {
                     plan.conflicts.push(conflict("it would hold for subjects that only the target has".to_owned()));
                 }
-                Ok(needed) if !needed || blocked.contains(scope) => {}
+                Ok(needed) if !needed || (blocked.contains(scope) && !lifts_alias) => {}
                 Ok(_) if *kind == SettingKind::Mode => plan.modes.push(scope.clone()),
                 Ok(_) => plan.settings.push(key.clone()),
             }

@@ -24,12 +24,15 @@ pub(super) async fn raise_counters(
         if target.has_versions(&subject) {
             remove(api, &subject).await?;
         }
-        let copied = source
-            .versions
-            .iter()
-            .filter(|(key, _)| key.subject.context() == context && !failed.contains(&key.subject))
-            .map(|(_, one)| &one.id);
-        if copied.chain(target.highest_ids.get(context)).all(|reached| reached < id) {
+        let mut is_reached = target.highest_ids.get(context).is_some_and(|reached| reached >= id);
+        for (key, one) in source.versions.iter().filter(|(key, one)| key.subject.context() == context && one.id >= *id)
+        {
+            // A subject may have failed in a DEK or in another version, and have this one. Its id is then taken.
+            is_reached = is_reached
+                || !failed.contains(&key.subject)
+                || api.version(key).await?.is_some_and(|found| found.stored.id == one.id);
+        }
+        if !is_reached {
             modes::switch(api, &subject).await?;
             let schema = json!({ "title": SUBJECT, "not": {} }).to_string();
             let body = json!({ "id": id, "version": 1, "schemaType": "JSON", "schema": schema });

@@ -1,14 +1,16 @@
 //! The part of a source that `--only` chooses.
 
+use super::entry_plan::named_keks;
+use super::mapping::alias_targets;
 use crate::entries::{EntryKey, EntryKind};
-use crate::inventory::{Inventory, SettingKind, scope_of};
+use crate::inventory::{Inventory, SettingKind, scope_of, shown};
 use crate::version::{StoredReference, VersionKey};
-use registrar_model::{Subject, SubjectGlob};
+use registrar_model::{ContextName, Subject, SubjectGlob};
 use serde::Deserialize;
 use std::collections::BTreeSet;
 
-/// Keeps the chosen subjects with all that belongs to them, and the versions that they refer to. Returns the subjects that are
-/// only referred to.
+/// Keeps the chosen subjects with all that belongs to them, the subjects of their aliases, and the versions that they refer to.
+/// Returns the subjects that are only referred to.
 pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTreeSet<Subject>, String> {
     let mut chosen = source.scopes();
     chosen.extend(source.entries.keys().map(|key| key.scope.clone()));
@@ -16,6 +18,9 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     if let Some(SubjectGlob(glob)) = only.iter().find(|glob| !chosen.iter().any(|subject| glob.matches(subject))) {
         return Err(format!("--only {glob} matches no subject of the source; the prefix `:*:` means every context"));
     }
+    let aliased: Vec<_> = chosen.iter().flat_map(|subject| alias_targets(source, subject)).collect();
+    chosen.extend(aliased.into_iter().filter(|subject| !subject.is_context()));
+    count_inherited(source, &chosen);
     let needed = needed_versions(source, &chosen);
     source.versions.retain(|key, _| needed.contains(key));
     let contexts: BTreeSet<_> =
@@ -25,11 +30,23 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
         .retain(|(kind, scope), _| if *kind == SettingKind::Context { &contexts } else { &chosen }.contains(scope));
     let deks = source.entries_of(EntryKind::Dek).filter(|(key, _)| chosen.contains(&key.scope));
     let mut kept: BTreeSet<_> = deks.map(|(_, dek)| EntryKey::kek_of(dek)).collect();
+    kept.extend(named_keks(source).into_iter().map(|(_, name)| EntryKey::of_registry(EntryKind::Kek, name)));
     kept.extend(needed.iter().map(EntryKey::history_of_version));
     source.entries.retain(|key, _| chosen.contains(&key.scope) || kept.contains(key));
     source.highest_ids.clear();
     source.is_part = true;
     Ok(needed.into_iter().map(|key| key.subject).filter(|subject| !chosen.contains(subject)).collect())
+}
+
+/// The configuration of a context also holds for subjects that are not chosen, so it stays behind.
+fn count_inherited(source: &mut Inventory, chosen: &BTreeSet<Subject>) {
+    for subject in chosen {
+        let scopes = [subject.clone(), scope_of(subject.context()), scope_of(&ContextName::global())];
+        let in_force = scopes.into_iter().find(|scope| source.setting(SettingKind::Config, scope).is_some());
+        if let Some(scope) = in_force.filter(Subject::is_context) {
+            source.leave_out(&format!("configurations that subjects inherit from `{}`", shown(&scope)), 1);
+        }
+    }
 }
 
 fn needed_versions(source: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<VersionKey> {

@@ -187,7 +187,7 @@ impl<'a> Session<'a> {
         let source = &round.wanted.inventory;
         self.refused = Box::pin(round.entries.write(&self.api, source, &[EntryKind::Kek, EntryKind::Dek])).await?;
         let refused = Box::pin(writer::write(&self.api, &round.plan, source)).await?;
-        self.written += round.plan.writes.len() - refused.len();
+        self.written += round.plan.writes.len() + round.plan.undeletes.len() - refused.len();
         self.refused.extend(refused);
         if self.options.watch.is_some() { self.end_round(round).await } else { Ok(()) }
     }
@@ -277,6 +277,10 @@ impl<'a> Session<'a> {
                     self.say_once([format!("warning: the KEKs that rules name were not checked: {failure}")]);
                 }
             }
+        }
+        match entry_plan::locked_keks(&self.api, source).await {
+            Ok(warnings) => self.say_once(warnings),
+            Err(failure) => self.say_once([format!("warning: the DEKs of shared KEKs were not checked: {failure}")]),
         }
         let mut comparison = Comparison::of(&self.api, source, &target).await?;
         comparison.written = self.written;

@@ -1,7 +1,7 @@
 //! The import of some subjects, for exporters. It plans and writes as a watch does, and reads nothing else of either registry.
 
 use super::journal::{Journal, Mark};
-use super::mapping::Mapping;
+use super::mapping::{Mapping, alias_targets};
 use super::preflight::{ImportPlan, Preflight};
 use super::texts::{self, Texts};
 use super::writer;
@@ -66,7 +66,10 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
         // A subject that has neither versions nor copies is none of this copy's business, whatever the target has under its name.
         copied.retain(|one| source.has_versions(&one.source) || !one.marks.is_empty());
         let exactly = |subject: &Subject| NamePattern::Exactly(shown(subject));
-        let rename = copied.iter().map(|one| (exactly(&one.source), exactly(&one.target))).collect();
+        // The subject that holds the DEKs of another is named like a copied one, whether or not this run copies it.
+        let holders = copied.iter().flat_map(|one| alias_targets(&source, &one.source));
+        let holders = holders.map(|one| (exactly(&one), exactly(&(self.rename)(&one))));
+        let rename = copied.iter().map(|one| (exactly(&one.source), exactly(&one.target))).chain(holders).collect();
         let mapping = Mapping { rename, ..Mapping::default() };
         let mut source = mapping.apply(source)?;
         let mut refused = Vec::new();

@@ -154,7 +154,8 @@ impl Source {
             );
         }
         mapping.note_skips(&mut inventory);
-        let sorts_keys = author == Author::Registry && texts::sorts_keys(&inventory);
+        mapping.note_names(&mut inventory);
+        let sorts_keys = uuids.is_none() && texts::sorts_keys(&inventory);
         let top = inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
         let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
         let mut inventory = mapping.apply(inventory)?;

@@ -97,11 +97,16 @@ pub(super) fn sorts_keys(source: &Inventory) -> bool {
         return false;
     }
     let of_type = |name: &'static str| source.versions.iter().filter(move |(_, one)| one.content.schema_type == name);
-    // Confluent prints the type of an Avro schema first.
-    let is_sorted_record = |text: &str| text.starts_with("{\"") && text.ends_with(r#","type":"record"}"#);
+    // A text that cannot be read says nothing about the others.
     of_type("AVRO").any(|(_, one)| is_sorted_record(&one.content.schema))
-        || (of_type("JSON").any(|(_, one)| has_order(&one.content))
-            && of_type("JSON").all(|(key, _)| is_normal(source, key)))
+        || (of_type("JSON").all(|(key, _)| is_normal(source, key) || parsed(source, key).is_err())
+            && of_type("JSON").any(|(key, one)| has_order(&one.content) && is_normal(source, key)))
+}
+
+/// Confluent prints the type of an Avro schema first. The files of a folder are indented.
+fn is_sorted_record(text: &str) -> bool {
+    let mut backwards = text.chars().rev().filter(|one| !one.is_ascii_whitespace());
+    text.starts_with('{') && r#","type":"record"}"#.chars().rev().all(|one| backwards.next() == Some(one))
 }
 
 fn has_order(content: &Content) -> bool {

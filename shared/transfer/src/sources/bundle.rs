@@ -1,5 +1,6 @@
 //! An inventory as one file of JSON Lines. `docs/guides/export.md` has the format.
 
+use super::dump_lines::quoted;
 use super::signature::{self, SigningKey};
 use crate::entries::{self, EntryKey, EntryKind};
 use crate::files::checksum;
@@ -68,10 +69,11 @@ pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
 /// Reads a bundle. With a public key it must be signed by that key.
 pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, String> {
     if !matches!(text.lines().next(), Some(HEADER | HEADER_WITH_ENTRIES)) {
-        return Err(format!("line 1 is neither {HEADER} nor {HEADER_WITH_ENTRIES}"));
+        return Err(format!("line 1 is neither {HEADER} nor {HEADER_WITH_ENTRIES}{}", foreign(text)));
     }
     let (body, last) = text.split_at(text.trim_end().rfind('\n').map_or(0, |end| end + 1));
-    let trailer: Trailer = serde_json::from_str(last).map_err(|_| "the bundle is cut off: its last line is missing")?;
+    let trailer: Trailer = serde_json::from_str(last)
+        .map_err(|_| format!("the bundle is cut off: its last line is missing{}", foreign(last)))?;
     let mut inventory = Inventory::default();
     for (line, number) in body.lines().zip(1..).skip(1) {
         add(&mut inventory, line).map_err(|why| format!("line {number}: {why}"))?;
@@ -86,6 +88,12 @@ pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, S
         (None, None) => {}
     }
     Ok(inventory)
+}
+
+/// Quotes a first line that is no JSON, such as stderr in a captured bundle. A record may be sensitive, and is not quoted.
+fn foreign(text: &str) -> String {
+    let line = text.lines().next().filter(|line| !line.is_empty() && !line.contains('{'));
+    line.map(|line| format!("; found {}", quoted(line))).unwrap_or_default()
 }
 
 fn add(inventory: &mut Inventory, line: &str) -> Result<(), String> {

@@ -7,8 +7,18 @@ const KCAT_END: &str = "% Reached end of topic ";
 const STOPPING: &str = "ERROR Error processing message, terminating consumer process";
 /// The reason that `--timeout-ms` gives at the end of the topic. Any other means that the dump is not whole.
 const TIMEOUT: &str = "org.apache.kafka.common.errors.TimeoutException";
-const NOTICES: [&str; 4] =
-    ["Processed a total of ", "The consumer rebalance protocol (KIP-848)", "SLF4J", "log4j:WARN"];
+const TOTAL: &str = "Processed a total of ";
+const NOTICES: [&str; 9] = [
+    TOTAL,
+    "The consumer rebalance protocol (KIP-848)",
+    "SLF4J",
+    "log4j:WARN",
+    "% Auto-selecting Consumer mode",
+    "Picked up JAVA_TOOL_OPTIONS:",
+    "Picked up _JAVA_OPTIONS:",
+    "NOTE: Picked up JDK_JAVA_OPTIONS:",
+    "OpenJDK 64-Bit Server VM warning:",
+];
 
 /// Returns each record with the number of its first line.
 pub(super) fn records(text: &str) -> impl Iterator<Item = Result<(Cow<'_, str>, usize), String>> {
@@ -49,10 +59,16 @@ pub(super) fn records(text: &str) -> impl Iterator<Item = Result<(Cow<'_, str>, 
     })
 }
 
+/// Returns how many records the console consumer says that it has printed, or 0.
+pub(super) fn announced(text: &str) -> u64 {
+    let totals = text.lines().filter_map(|line| line.strip_prefix(TOTAL)?.split(' ').next()?.parse::<u64>().ok());
+    totals.fold(0, u64::saturating_add)
+}
+
 fn is_notice(line: &str) -> bool {
     line.trim().is_empty()
         || NOTICES.iter().any(|notice| line.starts_with(notice))
-        || (line.starts_with("Option --") && line.contains(" is deprecated"))
+        || (["Option --", "Warning: --"].iter().any(|start| line.starts_with(start)) && line.contains(" is deprecated"))
 }
 
 fn before_end_of_kcat(line: &str) -> Option<&str> {

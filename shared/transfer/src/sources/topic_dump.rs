@@ -1,6 +1,6 @@
 //! The records of a `_schemas` topic, one on a line, replayed in their order.
 
-use super::dump_lines::{quoted, records};
+use super::dump_lines::{announced, quoted, records};
 use super::server::KEPT;
 use crate::inventory::{Inventory, SettingKind, scope_of};
 use crate::surrogates::marked;
@@ -35,6 +35,15 @@ pub(crate) fn read(text: &str) -> Result<Inventory, String> {
         return Err(format!("{misplaced}; dump the registry's own topic, not a copy"));
     }
     inventory.notes.extend((ignored > 0).then_some(misplaced));
+    inventory.leave_out(
+        "records that the consumer has counted and the dump lacks",
+        announced(text).saturating_sub(replayed + ignored),
+    );
+    if inventory.versions.is_empty() {
+        inventory
+            .notes
+            .insert("warning: the dump leaves no version; a record without a value counts as a delete".to_owned());
+    }
     if replayed > 0 { Ok(inventory) } else { Err("the dump has no record".to_owned()) }
 }
 
@@ -51,12 +60,15 @@ impl TopicRecord {
         let (before, line) = line.split_at(line.find('{').ok_or(NO_KEY)?);
         let mut values = Deserializer::from_str(line).into_iter::<Value>();
         let first = values.next().ok_or(NO_KEY)?.map_err(|error| format!("the key is not JSON: {error}"))?;
+        let rest = &line[values.byte_offset()..];
         if first.get("keytype").is_none() {
+            if first.get("key").is_some() && rest.contains('{') {
+                return Err("the line has more than one record; put each on its own line".to_owned());
+            }
             let member = |value: &Value| value.as_str().map_or_else(|| Ok(value.clone()), json_or_null);
             let value = member(first.get("payload").unwrap_or(&first["value"]))?;
             return Ok(Self { key: member(&first["key"])?, value, offset: first["offset"].as_u64() });
         }
-        let rest = &line[values.byte_offset()..];
         if rest.is_empty() {
             return Err("the line ends after the key".to_owned());
         }
