@@ -1,4 +1,4 @@
-"""`--table` with the profiles and endpoint settings of the AWS command line. Every endpoint is a server of this test."""
+"""`--table`, Glue and SigV4 with the profiles and endpoint settings of the AWS command line. Every endpoint is a server of this test."""
 import hashlib
 import http.client
 import http.server
@@ -114,3 +114,60 @@ def test_the_flag_wins_over_all_settings(aws, first_key):
     first_key(STATIC + "region = eu-west-1\n", flags=["--endpoint", aws[0]], AWS_ENDPOINT_URL_DYNAMODB="http://127.0.0.1:1",
               AWS_USE_FIPS_ENDPOINT="true", AWS_USE_DUALSTACK_ENDPOINT="true")
     assert aws[1] == {("STATIC", "eu-west-1")}
+
+
+ROLE = f"""role_arn = arn:aws:iam::{ACCOUNT}:role/reader\nsource_profile = base\n[profile base]\n{STATIC}"""
+ASSUMED = f"""<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>ASSUMED</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
+<SessionToken>t</SessionToken><Expiration>{LATER}</Expiration></Credentials></AssumeRoleResult></AssumeRoleResponse>"""
+ANSWERS = {"sts": ASSUMED, "glue": '{"Schemas": []}', "execute-api": "[]"}
+
+
+@pytest.fixture
+def services():
+    """STS, Glue and a registry behind a gateway at one address. Notes the key, the region and the service of each signature."""
+    signatures = set()
+
+    class Services(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            signature = re.search(r"Credential=(\w+)/\d+/([\w-]+)/([\w-]+)/", self.headers["Authorization"]).groups()
+            signatures.add(signature)
+            body = ANSWERS[signature[2]].encode()
+            self.send_response(200)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+        do_POST = do_GET
+
+        def log_message(self, *_):
+            pass
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Services) as server:
+        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+        yield f"http://127.0.0.1:{server.server_port}", signatures
+        server.shutdown()
+
+
+@pytest.mark.parametrize("region", [None, "eu-west-1"])
+def test_the_role_for_a_table_is_assumed_with_or_without_a_region(region, aws, services, first_key):
+    used = region or "us-east-1"
+    done = first_key((f"region = {region}\n" if region else "") + ROLE, used, AWS_ENDPOINT_URL=services[0], AWS_ENDPOINT_URL_DYNAMODB=aws[0])
+    assert (services[1], aws[1]) == ({("STATIC", used, "sts")}, {("ASSUMED", used)})
+    assert done.stderr.count("no AWS region is set, so us-east-1 is used") == (region is None)
+
+
+@pytest.mark.parametrize("region", [None, "eu-west-1"])
+@pytest.mark.parametrize("service", ["glue", "execute-api"])
+def test_glue_and_signed_requests_warn_only_without_a_region(service, region, services, registrar, serve, tmp_path):
+    (tmp_path / "config").write_text("[default]\n" + ROLE)
+    env = {"AWS_ACCESS_KEY_ID": None, "AWS_SECRET_ACCESS_KEY": None, "AWS_REGION": region, "AWS_DEFAULT_REGION": None,
+           "AWS_CONFIG_FILE": str(tmp_path / "config"), "AWS_ENDPOINT_URL": services[0]}
+    if service == "glue":
+        done = registrar("import", "--from-glue", "old", "--id-table", "ids.csv", "--url", serve().url, env=env)
+    else:
+        done = registrar("subjects", "--url", services[0], env=env | {"REGISTRAR_SIGV4_SERVICE": service})
+    used = region or "us-east-1"
+    assert done.returncode == 0, done.stderr
+    assert services[1] == {("STATIC", used, "sts"), ("ASSUMED", used, service)}
+    assert done.stderr.count("no AWS region is set, so us-east-1 is used") == (region is None)

@@ -3,19 +3,33 @@
 use super::network::{checked_url, https_client, timeout};
 use super::profile::{Profile, Setting, variable};
 use crate::failure::Failure;
+use crate::output::note;
 use aws_config::{BehaviorVersion, Region, SdkConfig};
 use registrar_client::{AwsReader, Signer};
 use registrar_net::aws::sdk_client;
 use registrar_net::{AwsEndpoint, ClientOptions, Trust};
 
 pub(super) async fn signer(service: &str, profile: &Profile) -> Result<Signer, String> {
-    signer_of(service, &load(profile).await?, profile)
+    signer_of(service, &load(profile).await?)
 }
 
 pub(super) async fn load(profile: &Profile) -> Result<SdkConfig, String> {
+    let config = load_in(profile.get(Setting::Sigv4Region), profile).await?;
+    if config.region().is_some() {
+        return Ok(config);
+    }
+    let (region, setting) = (AwsEndpoint::DEFAULT_REGION, profile.name_of(Setting::Sigv4Region));
+    note(&format!(
+        "warning: no AWS region is set, so {region} is used; set AWS_REGION, a region in the AWS profile, or {setting}"
+    ));
+    // The sources of credentials need the region too, to assume a role.
+    load_in(Some(region), profile).await
+}
+
+async fn load_in(region: Option<&str>, profile: &Profile) -> Result<SdkConfig, String> {
     let options = ClientOptions::new(Trust::System.unless_aws_bundle(variable)?, timeout(profile)?);
     let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(sdk_client(options));
-    if let Some(region) = profile.get(Setting::Sigv4Region) {
+    if let Some(region) = region {
         loader = loader.region(Region::new(region.to_owned()));
     }
     if let Some(name) = profile.get(Setting::Sigv4Profile) {
@@ -24,15 +38,15 @@ pub(super) async fn load(profile: &Profile) -> Result<SdkConfig, String> {
     Ok(Box::pin(loader.load()).await)
 }
 
-fn signer_of(service: &str, config: &SdkConfig, profile: &Profile) -> Result<Signer, String> {
-    let region = config.region().ok_or_else(|| profile.missing(Setting::Sigv4Region))?.to_string();
+fn signer_of(service: &str, config: &SdkConfig) -> Result<Signer, String> {
+    let region = config.region().ok_or("no AWS region")?.to_string();
     Ok(Signer::new(service, region, config.credentials_provider().ok_or("no source of AWS credentials")?))
 }
 
 pub(crate) async fn aws_reader(service: &str, profile: Profile) -> Result<AwsReader, Failure> {
     let profile = profile.with(Setting::CaFile, variable("AWS_CA_BUNDLE").as_deref());
     let config = load(&profile).await?;
-    let signer = signer_of(service, &config, &profile)?;
+    let signer = signer_of(service, &config)?;
     let url = checked_url(&AwsEndpoint::from_sdk(service, &config).resolve(service, &signer.region))?;
     Ok(AwsReader::new(https_client(&profile, std::slice::from_ref(&url))?, url, signer))
 }

@@ -12,7 +12,9 @@ const SERVICE: &str = "iam";
 /// Returns the client for the partition of a table. If the table is at an endpoint of the user's, IAM must be at one too: the role
 /// for an emulator's table must not end up in a real account.
 pub(crate) async fn iam(partition: &str, region: &str, has_own_endpoint: bool) -> Result<Iam, Failure> {
-    let profile = Profile::empty().with(Setting::CaFile, variable("AWS_CA_BUNDLE").as_deref());
+    let profile = Profile::empty()
+        .with(Setting::CaFile, variable("AWS_CA_BUNDLE").as_deref())
+        .with(Setting::Sigv4Region, Some(region));
     let config = load(&profile).await?;
     let settings = AwsEndpoint::from_sdk(SERVICE, &config);
     let of_aws = endpoint(partition, &settings);

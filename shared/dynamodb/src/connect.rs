@@ -14,7 +14,6 @@ use std::time::Duration;
 /// One attempt at one call: a lost packet must not use up the time of the request.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
-const DEFAULT_REGION: &str = "us-east-1";
 
 /// Where the table is and how to get there.
 #[derive(Clone, Debug, Default)]
@@ -71,11 +70,11 @@ impl DynamoDb {
     }
 }
 
-fn default_region() -> String {
-    tracing::warn!(
-        "no AWS region is set, so {DEFAULT_REGION} is used; set AWS_REGION, a region in the profile, or --region"
-    );
-    DEFAULT_REGION.to_owned()
+/// Warns that no region is set, and returns the one that is used instead.
+pub fn default_region() -> String {
+    let region = AwsEndpoint::DEFAULT_REGION;
+    tracing::warn!("no AWS region is set, so {region} is used; set AWS_REGION, a region in the profile, or --region");
+    region.to_owned()
 }
 
 #[cfg(test)]

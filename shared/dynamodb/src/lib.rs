@@ -12,7 +12,7 @@ mod tls;
 mod units;
 mod write;
 
-pub use connect::Connection;
+pub use connect::{Connection, default_region};
 pub use fault::{is_bad_certificate, is_denied, is_missing_table};
 pub use item::from_sdk;
 pub use registrar_net::AwsEndpoint;

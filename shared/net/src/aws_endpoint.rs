@@ -25,6 +25,9 @@ pub struct AwsEndpoint {
 }
 
 impl AwsEndpoint {
+    /// The region that is used, with a warning, if none is set.
+    pub const DEFAULT_REGION: &str = "us-east-1";
+
     /// Reads the variables of a process that has no profiles. `service` is the name in the host, such as `kms`.
     pub fn from_variables(service: &str, lookup: impl Fn(&str) -> Option<String>) -> Result<Self, String> {
         let flag = |name: &str| match lookup(name) {

@@ -3,7 +3,7 @@
 use crate::trace::traced;
 use aws_config::{BehaviorVersion, Region};
 use aws_credential_types::provider::ProvideCredentials;
-use registrar_dynamodb::{Authorities, AwsEndpoint, Connection, DynamoDb, is_missing_table};
+use registrar_dynamodb::{Authorities, AwsEndpoint, Connection, DynamoDb, default_region, is_missing_table};
 use registrar_store::{Deadline, Runtime, Store, StoreError, TimeLimit};
 use std::error::Error;
 use std::sync::Arc;
@@ -15,11 +15,18 @@ const ROUND: Duration = Duration::from_secs(15);
 /// Returns a client with credentials, region and endpoint from the sources that the AWS command line uses. An error is one line.
 pub(crate) async fn connect(table: &str, endpoint: Option<String>, region: Option<String>) -> Result<DynamoDb, String> {
     let http_client = Authorities::from_environment(|name| std::env::var(name).ok())?.client();
-    let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(http_client.clone());
-    if let Some(region) = region {
-        loader = loader.region(Region::new(region));
+    let load = |region: Option<String>| {
+        let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(http_client.clone());
+        if let Some(region) = region {
+            loader = loader.region(Region::new(region));
+        }
+        Box::pin(loader.load())
+    };
+    let mut config = load(region).await;
+    if config.region().is_none() {
+        // The sources of credentials need the region too, to assume a role.
+        config = load(Some(default_region())).await;
     }
-    let config = loader.load().await;
     let credentials = config.credentials_provider();
     // A call without credentials is repeated until its deadline, because their source may recover. A start does not wait.
     if let Some(source) = &credentials {
