@@ -86,7 +86,7 @@ Parameters:
     Description: "Turns the feed of changes on, and adds the function on the table's stream that delivers it: docs/guides/changes.md." }
   ChangesDays: { Type: Number, Default: "30", MinValue: 1, MaxValue: 36500,
     Description: "Days the feed keeps a change." }
-  ChangesSource: { Type: String, Default: registrar, AllowedPattern: '\S+',
+  ChangesSource: { Type: String, Default: registrar, AllowedPattern: '([\w.~:/?#@!$&''()*+,;=\[\]-]|%[0-9A-Fa-f]{2})+',
     Description: "The source that each change names, such as the public URL of the registry." }
   EventBus: { Type: String, Default: "", AllowedPattern: '[\w./-]{0,256}',
     Description: "Name of an EventBridge bus that gets each change, such as default. Empty for none." }

@@ -246,6 +246,10 @@ variable "changes_source" {
   description = "The source that each change names, such as the public URL of the registry."
   type        = string
   default     = "registrar"
+  validation {
+    condition     = can(regex("^([A-Za-z0-9_.~:/?#@!$&'()*+,;=\\[\\]-]|%[0-9A-Fa-f]{2})+$", var.changes_source))
+    error_message = "changes_source must be a URI reference, such as https://registry.example.com."
+  }
 }
 
 variable "event_bus" {

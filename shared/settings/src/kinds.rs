@@ -1,5 +1,6 @@
 //! The types of settings. Each one holds the default, and reads a value from the text that a variable would have.
 
+use crate::uri;
 use std::fmt::Display;
 use std::str::FromStr;
 
@@ -163,6 +164,7 @@ impl Text {
     pub(crate) const FILE: Self = Self::new(Form::Path, "a file");
     pub(crate) const URL: Self = Self::of("a URL");
     pub(crate) const ADDRESS: Self = Self { is_valid: is_address, ..Self::of("HOST:PORT") };
+    pub(crate) const URI_REFERENCE: Self = Self { is_valid: uri::is_reference, ..Self::of("a URI reference") };
 
     pub(crate) const fn of(values: &'static str) -> Self {
         Self::new(Form::Text, values)

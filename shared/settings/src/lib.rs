@@ -9,6 +9,7 @@ pub mod declared;
 mod kinds;
 mod setting;
 mod unknown;
+mod uri;
 mod values;
 
 pub use kinds::{Boolean, Choice, Commas, Form, Kind, Number, Parsed, Text, TextOr};

@@ -49,6 +49,22 @@ fn an_error_names_the_origin() {
 }
 
 #[test]
+fn the_source_of_changes_is_a_uri_reference() {
+    let set = |text| Values::default().set(&declared::REGISTRAR_CHANGES_SOURCE, text, Origin::Variable).map(drop);
+    for text in
+        ["prod", "/a/b:c", "urn:corp:registry", "https://u:p@a.example:8081/%C3%A9?a=b#c", "//[::1]", "//[::1]:1/"]
+    {
+        assert!(set(text).is_ok(), "{text}");
+    }
+    for text in
+        ["my registry", "é", "100%", "%4g", "a#b#c", "10.0.0.1:8081", ":a", "http://a:b", "//[a]", "/[a]", "//a@b@c"]
+    {
+        let expected = format!("REGISTRAR_CHANGES_SOURCE=\"{text}\" is not a URI reference");
+        assert_eq!(set(text).unwrap_err().to_string(), expected);
+    }
+}
+
+#[test]
 fn a_secret_is_not_shown() {
     let given = values(&[("REGISTRAR_ISSUERS", "hunter2")]);
     let error = given.parse::<()>(&declared::REGISTRAR_ISSUERS, |_| Err(None)).unwrap_err();

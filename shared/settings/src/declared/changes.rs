@@ -14,7 +14,7 @@ settings! {
     REGISTRAR_CHANGES_DAYS: Number<u64> = Number { default: 30, least: 1, most: Some(36_500) };
 
     /// Each change names this as its `source`. Set it to the public URL of the registry.
-    REGISTRAR_CHANGES_SOURCE: TextOr = Text::of("a URI").or("registrar");
+    REGISTRAR_CHANGES_SOURCE: TextOr = Text::URI_REFERENCE.or("registrar");
 
     /// These webhooks receive the changes. Each has a URL, secrets and a filter.
     REGISTRAR_WEBHOOKS: Text = Text::new(Form::Json, "a JSON list of webhooks"), secret(), read_by(Serve);
