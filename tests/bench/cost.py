@@ -68,6 +68,8 @@ def kept_answers(rows):
     lines = []
     for name in CLIENT_ROWS:
         row = named[name]
+        if row["warm"]["rounds"] != 1 or row["warm"]["reads"] > 2:
+            sys.exit(f"the response to '{name}' is not cached: a warm request takes {row['warm']}")
         unread = warm(row) if name == "register again" else row | {"rounds": 0, "reads": 0}
         lines.append([name, math.ceil(row["warm"]["reads"]), per_million(row)[0], per_million(warm(row))[0],
                       per_million(warm(row), 0)[0], per_million(unread, 0)[0]])
