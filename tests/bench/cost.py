@@ -85,7 +85,7 @@ def example(rows):
     lines.append(["cold starts", STARTS_A_DAY, *[STARTS_A_DAY * DAYS * COLD_MS / 1_000 * MEMORY_GB * PRICE["gb_second"]] * 3])
     by_use = [sum(line[column] for line in lines) for column in (2, 3, 4)]
     fixed = [PRICE["storage"] + hourly * HOURS for hourly in (0, PRICE["balancer_hour"], 0)]
-    lines += [["1 GB of data, and the hours of the front", "", *fixed], ["**registrar**", "", *map(sum, zip(by_use, fixed))]]
+    lines += [["1 GB of data, and the load balancer's hours", "", *fixed], ["**registrar**", "", *map(sum, zip(by_use, fixed))]]
     nodes = [(name, (2 * PRICE[node] + PRICE["balancer_hour"]) * HOURS + 2 * 20 * PRICE["disk"])
              for name, node in [("2 × t4g.medium", "small_node_hour"), ("2 × m7g.large", "large_node_hour")]]
     rate = sum(A_DAY.values()) / 86_400
