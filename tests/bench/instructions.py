@@ -11,7 +11,6 @@ import re
 import statistics
 import sys
 import tempfile
-import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
@@ -21,42 +20,46 @@ from speed import rows
 
 BASELINE = Path(__file__).with_suffix(".json")
 READS = {"floor": rows.FLOOR, **{row: rows.READS[row] for row in ("by-id", "latest", "already-there", "check")}}
-BATCHES, REQUESTS = 3, 20
+BATCHES, SUBJECTS, READS_OF_SUBJECT = 3, 20, 5
 TOLERANCE, TOLERANCE_OF_OTHER_COMPILER = 1.15, 1.3
 
 
 class Counter:
     """Batches of requests to a server under callgrind.
 
-    Callgrind writes its counts to a new file whenever the server calls `accept4`, so a new connection ends a batch. Unlike
+    Callgrind writes its counts to a new file whenever the server calls `setsockopt`, which it does once for a connection, before it
+    reads from it. So each batch has a connection and a file of its own, however the threads are scheduled. Unlike
     `callgrind_control`, this needs no right to trace a process, which containers often lack.
     """
 
     def __init__(self, url, folder):
-        self.url, self.folder, self.client, self.batches = url, folder, Http(url, timeout=120), {}
+        self.url, self.folder, self.clients, self.batches = url, folder, [], {}
+        self.begin_batch()
 
-    def mark(self):
-        """Returns the files of counts up to now."""
-        rows.FLOOR.send(Http(self.url), "")
-        # The server closes the connection and calls `accept4` once more; both belong before the next batch.
-        time.sleep(0.1)
-        return set(self.folder.glob("counts.*"))
+    def begin_batch(self):
+        """Returns the files that this has added. Earlier connections stay open, because their end would count in some batch."""
+        before = set(self.folder.glob("counts.*"))
+        self.clients.append(Http(self.url, timeout=120))
+        self.send(rows.FLOOR, [""])
+        return set(self.folder.glob("counts.*")) - before
 
     def send(self, request, keys):
-        return [request.send(self.client, key) for key in keys]
+        return [request.send(self.clients[-1], key) for key in keys]
 
     def count(self, row, request, batches):
-        marks = [self.mark()]
+        self.begin_batch()
+        self.batches[row] = []
         for keys in batches:
             self.send(request, keys)
-            marks.append(self.mark())
-        self.batches[row] = [after - before for before, after in itertools.pairwise(marks)]
+            files = self.begin_batch()
+            if len(files) != 1:
+                sys.exit("callgrind wrote %d files for a batch: the program must call setsockopt once for a connection" % len(files))
+            self.batches[row].append((total(*files), len(keys)))
 
-    def median(self, row):
-        """Returns the instructions of a batch. Call it after the end of the server, when all files are complete."""
-        if not any(self.batches[row]):
-            sys.exit("callgrind wrote no counts: the program does not call accept4 of the C library")
-        return statistics.median(sum(map(total, files)) for files in self.batches[row])
+    def per_request(self, row):
+        """Returns the median of the instructions of a request, without those that begin a batch."""
+        beginning = statistics.median(count for count, _ in self.batches["nothing"])
+        return round(statistics.median((count - beginning) / requests for count, requests in self.batches[row]))
 
 
 def total(path):
@@ -65,19 +68,19 @@ def total(path):
 
 def send_all(counter):
     names = rows.names()
-    first, *later = (list(itertools.islice(names, REQUESTS)) for _ in range(1 + BATCHES))
+    first, *later = (list(itertools.islice(names, SUBJECTS)) for _ in range(1 + BATCHES))
     keys = ["%s %d" % (name, answer.json["id"]) for name, answer in zip(first, counter.send(rows.NEW_SUBJECT, first))]
     counter.count("nothing", rows.FLOOR, [[]] * BATCHES)
     for row, request in READS.items():
         counter.send(request, keys)
-        counter.count(row, request, [keys] * BATCHES)
+        counter.count(row, request, [keys * READS_OF_SUBJECT] * BATCHES)
     counter.count("new-subject", rows.NEW_SUBJECT, later)
 
 
 def measure():
-    """Returns the instructions of one request for each path, without those of the connection that ends a batch."""
+    """Returns the instructions of one request for each path."""
     with tempfile.TemporaryDirectory() as work:
-        command = ["valgrind", "--quiet", "--tool=callgrind", "--vgdb=no", "--dump-before=accept4",
+        command = ["valgrind", "--quiet", "--tool=callgrind", "--vgdb=no", "--dump-before=setsockopt",
                    "--callgrind-out-file=%s/counts" % work, binary()]
         # Idle workers look for work, so their number must not depend on the machine.
         env = {"TOKIO_WORKER_THREADS": "1", "RUST_LOG": "info"}
@@ -85,7 +88,7 @@ def measure():
             counter = Counter(server.url, Path(work))
             send_all(counter)
             server.stop()
-        return {row: round((counter.median(row) - counter.median("nothing")) / REQUESTS) for row in [*READS, "new-subject"]}
+        return {row: counter.per_request(row) for row in [*READS, "new-subject"]}
 
 
 def compiler():
