@@ -119,7 +119,7 @@ def test_another_type_is_mapped_by_a_flag(registrar):
 
 
 @pytest.mark.parametrize("flags, text, said", [
-    ([], '{"user-id": 1, "name": "a"}', 'the sample is a map and not a record, because "user-id" is no name'),
+    ([], '{"user-id": 1, "name": "a"}', 'the sample is a map and not a record, because "user-id" is not a valid name'),
     ([], '[{"id": 1}]', "an array is taken as one sample"),
     ([], '{"a": {"b": null}}', "/a/b has no value but null"),
     ([], '{"a": 18446744073709551615}', "/a is a double, which rounds"),

@@ -49,6 +49,7 @@ pub(crate) fn unzigzag(number: u64) -> i64 {
 }
 
 pub(crate) fn utf8(bytes: &[u8]) -> Result<&str> {
-    str::from_utf8(bytes)
-        .map_err(|error| CodecError::new(format_args!("a string is no UTF-8 after {} bytes", error.valid_up_to())))
+    str::from_utf8(bytes).map_err(|error| {
+        CodecError::new(format_args!("a string is not valid UTF-8 after {} bytes", error.valid_up_to()))
+    })
 }

@@ -119,7 +119,7 @@ fn each_old_item(dir: &DataDir, mut visit: impl FnMut(&Address, &Item) -> Step<(
     let mut rows = statement.query(())?;
     while let Some(row) = rows.next()? {
         let (number, json): (i64, String) = row.try_into()?;
-        let (address, item) = old_item(&json).ok_or_else(|| format!("row {number} of registrar.db is no item"))?;
+        let (address, item) = old_item(&json).ok_or_else(|| format!("row {number} of registrar.db is not an item"))?;
         visit(&address, &item)?;
     }
     Ok(())

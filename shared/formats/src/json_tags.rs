@@ -33,7 +33,7 @@ fn list(value: Value<'_>) -> Result<Vec<String>, SchemaError> {
     match value.get(TAGS) {
         None => Ok(Vec::new()),
         Some(tags) if tags.kind() == JsonKind::Array => Ok(texts(tags)),
-        Some(tags) => Err(SchemaError::new(format!("{TAGS} is no list: {}", tags.to_text(KeyOrder::Kept)))),
+        Some(tags) => Err(SchemaError::new(format!("{TAGS} is not a list: {}", tags.to_text(KeyOrder::Kept)))),
     }
 }
 

@@ -49,7 +49,7 @@ mod tests {
             (format!("# one\na {KEY}\nb {KEY} c"), "line 3: not a name and a key"),
             (format!("a {}", &KEY[1..]), "line 1: what follows the name is not base64"),
             ("a AAECAwQFBgcICQoLDA0ODw==".to_owned(), "line 1: key 'a' has 16 bytes, not 32"),
-            (format!("a/b {KEY}"), "line 1: \"a/b\" is no name for a key: 1 to 64 letters, digits, '.', '_' or '-'"),
+            (format!("a/b {KEY}"), "line 1: \"a/b\" is not a valid key name: 1 to 64 letters, digits, '.', '_' or '-'"),
             (format!("a {KEY}\na {OTHER}"), "there are two keys named 'a'"),
         ] {
             assert_eq!(parse_key_file(&text).unwrap_err(), message, "{text}");

@@ -70,7 +70,7 @@ impl fmt::Display for KeyError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Name(name) => {
-                write!(f, "{name:?} is no name for a key: 1 to {MAX_NAME_BYTES} letters, digits, '.', '_' or '-'")
+                write!(f, "{name:?} is not a valid key name: 1 to {MAX_NAME_BYTES} letters, digits, '.', '_' or '-'")
             }
             Self::Length { name, bytes } => write!(f, "key '{name}' has {bytes} bytes, not {KEY_BYTES}"),
             Self::Repeated(name) => write!(f, "there are two keys named '{name}'"),

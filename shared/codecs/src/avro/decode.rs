@@ -39,7 +39,7 @@ impl Decoder<'_> {
         match shape {
             Shape::Boolean => match array(rest)? {
                 [byte @ (0 | 1)] => print::boolean(self.out, byte == 1),
-                [byte] => return Err(CodecError::new(format_args!("the byte {byte:#04x} is no boolean"))),
+                [byte] => return Err(CodecError::new(format_args!("the byte {byte:#04x} is not a boolean"))),
             },
             Shape::Int(time) => wire::int(rest).map(|number| self.whole(number.into(), *time))?,
             Shape::Long(time) => wire::long(rest).map(|number| self.whole(number, *time))?,

@@ -85,8 +85,10 @@ impl Inference {
             }
             (JsonKind::Object, None) => self.record(name, path, observed)?,
             (JsonKind::Object, Some((key, values))) => {
-                self.notes
-                    .push(format!("{} is a map and not a record, because {key:?} is no name in Avro", shown(path)));
+                self.notes.push(format!(
+                    "{} is a map and not a record, because {key:?} is not a valid name in Avro",
+                    shown(path)
+                ));
                 json!({"type": "map", "values": self.type_of(&format!("{name}_value"), &inner, values, false)?})
             }
         })

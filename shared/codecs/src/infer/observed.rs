@@ -54,7 +54,7 @@ pub(super) struct Observed {
     pub(super) items: Option<Box<Self>>,
     /// The members of all objects, unless they are a `map`.
     pub(super) members: BTreeMap<String, Self>,
-    /// The first key that is no name in Avro, and the values of all keys.
+    /// The first key that is not a valid name in Avro, and the values of all keys.
     pub(super) map: Option<(String, Box<Self>)>,
     objects: usize,
     /// For a member: how many objects have it, and the number of the last one, in which it may be twice.
@@ -124,7 +124,7 @@ fn too_many_types() -> String {
 
 /// What holds for all places.
 pub(super) struct Reading {
-    /// Whether a key that is no name in Avro makes a map.
+    /// Whether a key that is not a valid name in Avro makes a map.
     pub(super) has_maps: bool,
     pub(super) places: usize,
     /// How many samples were begun.

@@ -242,7 +242,8 @@ impl Decoder<'_> {
     fn seconds(&mut self, of: &Message, found: &[Found<'_>], text: fn(i128, i128) -> Option<String>) -> Result<()> {
         let seconds = last(found, 0).bits.cast_signed().into();
         let nanos = integer(Integer::named("int32"), last(found, 1).bits)?;
-        let invalid = || CodecError::new(format_args!("{seconds} seconds and {nanos} nanoseconds are no {}", of.name));
+        let invalid =
+            || CodecError::new(format_args!("{seconds} seconds and {nanos} nanoseconds are not a valid {}", of.name));
         print::string(self.out, &text(seconds, nanos).ok_or_else(invalid)?);
         Ok(())
     }

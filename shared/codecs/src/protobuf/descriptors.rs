@@ -252,7 +252,7 @@ fn index(message: &mut Message) -> Result<()> {
     let is_entry =
         matches!(&message.fields[..], [key, value] if is_key(key) && value.number == 2 && !value.is_repeated());
     if message.is_map_entry && !is_entry {
-        return refuse("is no valid entry of a map".to_owned());
+        return refuse("is not a valid map entry".to_owned());
     }
     for (at, field) in message.fields.iter().enumerate() {
         positions.entry(field.json_name.clone()).or_insert(at);

@@ -12,7 +12,8 @@ const FEW_NAMES: usize = 16;
 /// Reads one value, which white space may surround.
 pub(crate) fn parse(text: &[u8]) -> Result<Json<'_>> {
     let text = str::from_utf8(text).map_err(|error| {
-        CodecError::new(format_args!("not JSON: no UTF-8 after {} bytes", error.valid_up_to())).caused(Cause::Syntax)
+        CodecError::new(format_args!("not JSON: not valid UTF-8 after {} bytes", error.valid_up_to()))
+            .caused(Cause::Syntax)
     })?;
     let mut parser = Parser { text, at: 0, tally: Tally::default() };
     let value = parser.value(0)?;

@@ -68,7 +68,7 @@ fn what_gives_no_schema_is_named() {
         (from_table("T", "name,type"), "1 to 10000 columns"),
         (from_table("T", "a,int\nb,hstore"), "line 2: the type \"hstore\""),
         (from_table("T", "a,int\na,int"), "twice"),
-        (from_table("T", "a b,int"), "no name"),
+        (from_table("T", "a b,int"), "not a valid name"),
         (from_table("T", "a,int,maybe"), "\"maybe\""),
     ] {
         assert_refused(result, expected);

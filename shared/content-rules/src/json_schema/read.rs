@@ -15,7 +15,7 @@ pub(super) fn patterns_of(root: &Value, budget: &mut Budget) -> Result<HashMap<S
     reader.schema(root, "#".to_owned())?;
     match reader.targets.iter().find(|target| !reader.places.contains(**target)) {
         Some(target) => Err(format!(
-            "the $ref '{}' is no subschema of config.schema; only pointers such as #/$defs/name are followed",
+            "the $ref '{}' is not a subschema of config.schema; only pointers such as #/$defs/name are followed",
             shortened(target)
         )
         .into()),

@@ -46,8 +46,8 @@ fn rules_without_a_bound_are_refused() {
             (rule(Regex, &json!({ "pattern": "((a{1000}){1000}){1000}" })), "size limit"),
             (rule(Regex, &json!({ "pattern": "(".repeat(30_000) })), "invalid"),
             (rule(Regex, &json!({ "pattern": r"(a)\1" })), "invalid"),
-            (schema_rule(&json!({ "$ref": "file:///etc/passwd" })), "no subschema"),
-            (schema_rule(&json!({ "$ref": "#/const", "const": { "pattern": "(" } })), "no subschema"),
+            (schema_rule(&json!({ "$ref": "file:///etc/passwd" })), "not a subschema"),
+            (schema_rule(&json!({ "$ref": "#/const", "const": { "pattern": "(" } })), "not a subschema"),
             (schema_rule(&json!({ "$ref": "#" })), "levels deep"),
             (schema_rule(&json!({ "unevaluatedProperties": false })), "not supported"),
             (schema_rule(&json!({ "items": { "$id": "other" } })), "not supported"),
@@ -66,7 +66,7 @@ fn a_reference_to_a_server_is_not_fetched() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     listener.set_nonblocking(true).unwrap();
     let url = format!("http://{}/schema", listener.local_addr().unwrap());
-    assert!(verify(&schema_rule(&json!({ "$ref": url }))).unwrap_err().contains("no subschema"));
+    assert!(verify(&schema_rule(&json!({ "$ref": url }))).unwrap_err().contains("not a subschema"));
     assert_eq!(listener.accept().unwrap_err().kind(), ErrorKind::WouldBlock, "the listener has seen a connection");
 }
 

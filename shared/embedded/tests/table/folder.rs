@@ -112,7 +112,7 @@ fn an_old_folder_with_a_damaged_item_is_not_taken_over() {
     let dir = old_folder("damaged");
     let damage = "UPDATE registrar SET item_json = '{' WHERE rowid = 1";
     Connection::open(dir.join("registrar.db")).unwrap().execute_batch(damage).unwrap();
-    assert!(refusal(&dir).contains("still a folder of registrar 0.1.0: row 1 of registrar.db is no item"));
+    assert!(refusal(&dir).contains("still a folder of registrar 0.1.0: row 1 of registrar.db is not an item"));
     assert!(!dir.join("items.db").exists() && !dir.join("items.new").exists());
 }
 

@@ -74,7 +74,7 @@ fn mapping(parts: &[String]) -> Result<String, String> {
             continue;
         }
         if key.starts_with(['[', '{']) {
-            return Err("a key is no scalar in the mapping that ends".to_owned());
+            return Err("a key is not a scalar in the mapping that ends".to_owned());
         }
         let key = json::read(key)?.root().as_str().unwrap_or(key).to_owned();
         if !keys.insert(key.clone()) {

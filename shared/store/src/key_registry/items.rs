@@ -95,5 +95,5 @@ fn checked_body<'a>(item: &Attributes<'a>) -> Result<&'a [u8], StoreError> {
 }
 
 fn broken_key(item: &Item) -> StoreError {
-    StoreError::Broken(format!("{:?} is no name of a KEK or DEK", item.sort_key()))
+    StoreError::Broken(format!("{:?} is not the name of a KEK or DEK", item.sort_key()))
 }

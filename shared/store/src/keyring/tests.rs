@@ -121,8 +121,8 @@ fn rotation() {
 #[test]
 fn bad_keys_are_named() {
     for (name, secret, message) in [
-        ("", 32, "\"\" is no name for a key: 1 to 64 letters, digits, '.', '_' or '-'"),
-        ("a b", 32, "\"a b\" is no name for a key: 1 to 64 letters, digits, '.', '_' or '-'"),
+        ("", 32, "\"\" is not a valid key name: 1 to 64 letters, digits, '.', '_' or '-'"),
+        ("a b", 32, "\"a b\" is not a valid key name: 1 to 64 letters, digits, '.', '_' or '-'"),
         ("a", 16, "key 'a' has 16 bytes, not 32"),
         ("a", 33, "key 'a' has 33 bytes, not 32"),
     ] {

@@ -109,7 +109,7 @@ impl<'a> Old<'a> {
     }
 
     fn unknown(&self) -> StoreError {
-        StoreError::Broken(format!("{:?} is no item of layout 1", self.address))
+        StoreError::Broken(format!("{:?} is not an item of layout 1", self.address))
     }
 
     fn write(&mut self, key: &Key, change: Change) {

@@ -121,7 +121,7 @@ fn edited<'a>(before: Option<&'a Item>, edits: &'a [Edit]) -> Result<Vec<(&'a st
             Edit::Set(_, value) => value.borrowed(),
             Edit::Add(name, more) => match before.and_then(|item| item.get(name)).unwrap_or(Value::Number(0)) {
                 Value::Number(number) => Value::Number(number.saturating_add((*more).into())),
-                other => return Err(StoreError::Broken(format!("attribute {name} is no number: {other:?}"))),
+                other => return Err(StoreError::Broken(format!("attribute {name} is not a number: {other:?}"))),
             },
         };
         attributes.push((edit.name(), value));

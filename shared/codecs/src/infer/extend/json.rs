@@ -50,7 +50,7 @@ impl<'a> Walk<'a> {
             if parts.iter().any(|(known, _)| *known == pointer) {
                 continue;
             }
-            let schema = self.root.pointer(&pointer).ok_or("its $ref is no JSON pointer into this schema")?;
+            let schema = self.root.pointer(&pointer).ok_or("its $ref is not a JSON pointer into this schema")?;
             if let Some(target) = schema["$ref"].as_str() {
                 waiting.push(target.strip_prefix('#').ok_or("another schema defines it")?.to_owned());
             }

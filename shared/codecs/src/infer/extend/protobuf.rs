@@ -213,7 +213,9 @@ impl Writer<'_> {
         let (before, values, after) = match (kind_of(path, observed)?, &observed.map) {
             (JsonKind::Array, _) => ("repeated ", observed.items.as_deref(), ""),
             (JsonKind::Object, Some((key, values))) => {
-                self.notes.push(format!("{path} is a map and not a message, because {key:?} is no name in Protobuf"));
+                self.notes.push(format!(
+                    "{path} is a map and not a message, because {key:?} is not a valid name in Protobuf"
+                ));
                 ("map<string, ", Some(&**values), ">")
             }
             _ => {

@@ -149,7 +149,7 @@ impl Cells {
                 .unwrap_or(text)
                 .parse::<i32>()
                 .map(Some)
-                .map_err(|_| format!("{text:?} is no whole number")),
+                .map_err(|_| format!("{text:?} is not a whole number")),
         };
         let (name, rest) = written.split_at(written.find([' ', '[']).unwrap_or(written.len()));
         Ok(match name.to_lowercase().as_str() {

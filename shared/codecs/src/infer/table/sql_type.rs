@@ -71,7 +71,7 @@ impl Translator {
         let mut seen = HashSet::new();
         let fields = columns.iter().map(|column| {
             let field = if !avro::is_name(&column.name) {
-                Err(format!("{:?} is no name in Avro; use letters, digits and _", column.name))
+                Err(format!("{:?} is not a valid name in Avro; use letters, digits and _", column.name))
             } else if seen.insert(&column.name) {
                 self.of(&column.sql_type, Within { column, record: &format!("{name}_{}", column.name), depth })
             } else {

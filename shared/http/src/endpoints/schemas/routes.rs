@@ -204,7 +204,7 @@ pub(crate) static VERSIONS: Route = Route::get(
         ),
     },
 )
-.details("`subject` gives the context of the id; it is no filter of the list.")
+.details("`subject` gives the context of the id; it does not filter the list.")
 .query(&[&SUBJECT, &DELETED, &OFFSET, &LIMIT, &CURSOR])
 .errors(&[SchemaNotFound]);
 
