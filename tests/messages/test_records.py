@@ -1,7 +1,9 @@
 """Records in the forms in which tools print and save them."""
 import base64
+import bz2
 import io
 import json
+import lzma
 import struct
 import subprocess
 import textwrap
@@ -98,6 +100,15 @@ def test_rpk_records_are_read_unless_bytes_are_lost(registry):
     assert "not a record as kcat -J" in registry.refusal("decode", input='{"n": 1}')
 
 
+def test_a_record_whose_value_was_not_printed_is_not_taken_for_a_tombstone(registry):
+    place = {"topic": "t", "partition": 1, "offset": 7, "key": "k", "timestamp": 1}
+    assert registry.decode(json.dumps(place) + json.dumps(place | {"broker": 1, "payload": None})) == [None, None]
+    assert registry.decode(b'{"topic": "t", "ts": 1, "key": "\xff", "payload": null}') == [None]
+    # The first is what rpk prints with --meta-only.
+    for name, member in ("value_size", 12), ("data", "AAAAAAEC"):
+        assert f'a tombstone would not have "{name}"' in registry.refusal("decode", input=json.dumps(place | {name: member}))
+
+
 def test_keep_going_counts_and_without_it_the_first_failure_ends(registry, messages):
     data = "\n".join([messages[1].hex(), "zz", "0000ffffff00", messages[1][:-1].hex(), messages[1].hex()])
     refused, lines = registry.failed("decode", input=data)
@@ -115,7 +126,7 @@ def test_a_record_is_printed_before_the_input_ends(registry, messages):
         assert json.loads(decode.stdout.readline()) == VALUES[0]
 
 
-@pytest.mark.parametrize("compression", ["null", "deflate", "snappy", "zstandard"])
+@pytest.mark.parametrize("compression", ["null", "deflate", "snappy", "bzip2", "xz", "zstandard"])
 def test_container_files_are_read_without_a_registry(registry, compression):
     file = io.BytesIO()
     fastavro.writer(file, ORDER, VALUES, compression, sync_interval=500)
@@ -125,12 +136,49 @@ def test_container_files_are_read_without_a_registry(registry, compression):
     assert "sync marker" in registry.refusal("decode", input=data[:-1] + bytes([data[-1] ^ 1]))
 
 
+def datum(schema, value):
+    file = io.BytesIO()
+    fastavro.schemaless_writer(file, schema, value)
+    return file.getvalue()
+
+
+def container(compression, *blocks):
+    """Returns a container file of strings. Each block is given compressed, and has one record."""
+    sync = bytes(range(16))
+    header = datum({"type": "map", "values": "string"}, {"avro.schema": '"string"', "avro.codec": compression})
+    return b"Obj\1" + header + sync + b"".join(datum("long", 1) + datum("bytes", block) + sync for block in blocks)
+
+
 def test_a_container_of_bytes_has_lengths_and_another_compression_is_named(registry):
-    plain, other = io.BytesIO(), io.BytesIO()
-    fastavro.writer(plain, "bytes", [b"a", b""])
-    fastavro.writer(other, "bytes", [b"a"], "bzip2")
-    assert registry.decode(plain.getvalue()) == ["a", ""]
-    assert '"bzip2" is not read' in registry.refusal("decode", input=other.getvalue())
+    file = io.BytesIO()
+    fastavro.writer(file, "bytes", [b"a", b""])
+    assert registry.decode(file.getvalue()) == ["a", ""]
+    assert '"lz4" is not supported' in registry.refusal("decode", input=container("lz4"))
+
+
+COMPRESSORS = {"bzip2": bz2.compress, "xz": lambda data: lzma.compress(data, preset=0)}
+
+
+@pytest.mark.parametrize("compression", COMPRESSORS)
+def test_a_damaged_block_is_refused_and_the_next_is_read(registry, compression):
+    text = " ".join(map(str, range(100)))
+    good = COMPRESSORS[compression](datum("string", text))
+    cut = [good[:length] for length in range(len(good))]
+    # The last byte of bzip2 has padding, which nothing checks.
+    changed = [good[:at] + bytes([good[at] ^ 0xff]) + good[at + 1:] for at in range(len(good) - 1)]
+    damaged = [*cut, *changed, good + b"more"]
+    done = registry.run("decode", "--keep-going", input=container(compression, good, *damaged, good))
+    lines = done.stdout.splitlines()
+    assert done.returncode == 3 and set(map(json.loads, lines)) == {text}, done.stderr
+    # A change to a code table that is not used leaves the data whole.
+    refused = [number for number in range(len(damaged)) if f"block {number + 2} of 1 records: " in done.stderr]
+    assert len(refused) + len(lines) == len(damaged) + 2 and {*range(len(cut)), len(damaged) - 1} <= set(refused)
+
+
+@pytest.mark.parametrize("compression", COMPRESSORS)
+def test_a_block_is_not_decompressed_beyond_the_limit(registry, compression):
+    data = container(compression, COMPRESSORS[compression](bytes(32 * 2**20 + 1)))
+    assert f"it has more than {32 * 2**20} bytes" in registry.refusal("decode", input=data)
 
 
 @pytest.mark.parametrize(("language", "schema", "data", "confluent", "expected"), [

@@ -150,8 +150,12 @@ fn decompressor(name: &str) -> Result<Decompress, Failure> {
         "deflate" => |data| bounded(flate2::bufread::DeflateDecoder::new(&data[..])),
         "zstandard" => |data| bounded(zstd::Decoder::with_buffer(&data[..])?),
         "snappy" => |data| snappy(&data),
+        "bzip2" => |data| bounded(bzip2::bufread::MultiBzDecoder::new(&data[..])),
+        // The dictionary grows with the data, whatever size the stream declares, so `bounded` limits both.
+        "xz" => |data| bounded(lzma_rust2::XzReader::new(&data[..], true)),
         _ => {
-            return Err(unfit(format_args!("the compression {name:?} is not read; deflate, snappy and zstandard are")));
+            let known = "deflate, snappy, bzip2, xz and zstandard";
+            return Err(unfit(format_args!("the compression {name:?} is not supported; {known} are")));
         }
     })
 }

@@ -4,13 +4,17 @@
 //! and `jq` that character itself.
 
 use crate::failure::Failure;
-use crate::messages::decoder::{Decoder, Loss, Part, Record};
+use crate::messages::decoder::{Decoder, Loss, Part, Record, SAFE_FLAGS};
 use crate::messages::unfit;
 use crate::messages::window::Window;
 use serde::Deserialize;
-use serde::de::{Deserializer, Visitor};
+use serde::de::{Deserializer, IgnoredAny, Visitor};
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::fmt;
+
+/// The members that `rpk` prints for a tombstone, whose value it leaves out.
+const OF_TOMBSTONE: [&str; 6] = ["topic", "partition", "offset", "key", "headers", "timestamp"];
 
 /// A string that need not be UTF-8.
 struct Bytes(Vec<u8>);
@@ -65,12 +69,28 @@ fn parse(text: &[u8]) -> Result<Printed<Header>, Failure> {
     Ok(Printed { topic, partition, offset, key, value, headers })
 }
 
+/// Refuses a record that has no value and yet is no tombstone, as after `rpk --meta-only`, or from a tool with other names.
+#[expect(clippy::zero_sized_map_values, reason = "a JSON object is read only as a map")]
+fn with_value(printed: Printed<Header>, text: &[u8]) -> Result<Printed<Header>, Failure> {
+    if printed.value.is_some() {
+        return Ok(printed);
+    }
+    let members: BTreeMap<String, IgnoredAny> = serde_json::from_slice(text).map_err(unfit)?;
+    let is_null = members.contains_key("value") || members.contains_key("payload");
+    match members.keys().find(|name| !is_null && !OF_TOMBSTONE.contains(&name.as_str())) {
+        Some(other) => Err(unfit(format_args!(
+            "the record has no \"value\" or \"payload\", and a tombstone would not have {other:?}; {SAFE_FLAGS}"
+        ))),
+        None => Ok(printed),
+    }
+}
+
 pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
     let mut number = 0_u64;
     while let Some(length) = input.next_json(&mut decoder.out)? {
         number += 1;
         let (text, place) = (&input.bytes()[..length], format_args!("{}, record {number}", input.name));
-        match parse(text) {
+        match parse(text).and_then(|printed| with_value(printed, text)) {
             Ok(printed) => printed.hand_over(loss(text), place, decoder)?,
             Err(failure) => decoder.refuse(failure, place)?,
         }
