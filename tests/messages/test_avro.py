@@ -12,6 +12,9 @@ import struct
 import extremes
 import fastavro
 import pytest
+from confluent_kafka.schema_registry import SchemaRegistryClient, topic_subject_name_strategy
+from confluent_kafka.schema_registry.avro import AvroSerializer
+from confluent_kafka.serialization import MessageField, SerializationContext
 
 PRIMITIVES = ["null", "boolean", "int", "long", "float", "double", "string", "bytes"]
 NAMED = ("record", "error", "enum", "fixed")
@@ -151,10 +154,22 @@ def test_real_schemas_agree_with_fastavro(registry, real):
 
 
 def test_decimals_are_the_numbers_that_fastavro_reads(registry):
-    schema = {"type": "bytes", "logicalType": "decimal", "precision": 38, "scale": 18}
+    schema = record(a={"type": "bytes", "logicalType": "decimal", "precision": 38, "scale": 18})
     texts = ["99999999999999.999", "1.000000000000000001", "-99999999999999999999.999999999999999999", "0E-8", "1.5e3", "-1e-18"]
-    lines = registry.lines("encode", "--id", registry.add(schema), "--framing", "bare", input=" ".join(texts))
-    assert [fastavro.schemaless_reader(io.BytesIO(bytes.fromhex(line)), schema) for line in lines] == list(map(decimal.Decimal, texts))
+    lines = registry.lines("encode", "--id", registry.add(schema), "--framing", "bare", input=" ".join(f'{{"a": {text}}}' for text in texts))
+    assert [fastavro.schemaless_reader(io.BytesIO(bytes.fromhex(line)), schema)["a"] for line in lines] == list(map(decimal.Decimal, texts))
+
+
+def test_a_decimal_that_is_the_whole_schema_has_no_length_as_with_confluents_client(registry):
+    schema = {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}
+    serializer = AvroSerializer(SchemaRegistryClient({"url": registry.url}), json.dumps(schema), conf={"subject.name.strategy": topic_subject_name_strategy})
+    # The first byte of 513 could be the length of the second.
+    message = serializer((513).to_bytes(2, "big"), SerializationContext("amounts", MessageField.VALUE))
+    assert registry.decode(message.hex()) == ["5.13"]
+    assert registry.lines("encode", "--subject", "amounts-value", input="5.13") == [message.hex()]
+    file = io.BytesIO()
+    fastavro.writer(file, schema, [decimal.Decimal("5.13"), decimal.Decimal("-0.01")])
+    assert registry.decode(file.getvalue()) == ["5.13", "-0.01"]
 
 
 def test_the_json_that_fastavro_writes_is_read_with_the_flag_and_refused_without(registry):

@@ -80,6 +80,12 @@ def test_real_schemas_agree_with_jsonschema(registry, real):
         assert 1 not in compare(registry, json.loads(path.read_text()), [instance, *(changed(rng, instance) for _ in range(extremes.VALUES))])
 
 
+@pytest.mark.parametrize("keywords", [{"contentMediaType": "application/json"},
+                                      *({"contentEncoding": name} for name in ["base64", "base64url", "base32", "base32hex", "base16"])])
+def test_the_content_of_a_string_is_not_checked(registry, keywords):
+    assert compare(registry, {"type": "string"} | keywords, ["QUJD\r\nRA==", "QQ", "", 1]) == [4]
+
+
 def test_a_reference_resolves_beside_a_urn_id(registry):
     registry.add({"properties": {"zip": {"type": "string"}}}, "JSON", subject="address")
     schema_id = registry.add({"$id": "urn:shop:order", "properties": {"to": {"$ref": "address.json"}}}, "JSON", [("address.json", "address")])

@@ -55,9 +55,9 @@ impl AvroCodec {
         })
     }
 
-    /// If the whole schema is `bytes`, Confluent's clients write no length.
+    /// If the whole schema is `bytes`, Confluent's clients write no length, whatever its logical type.
     fn is_bytes(&self) -> bool {
-        matches!(self.plan.types[self.plan.root].shape, Shape::Bytes(None, None))
+        matches!(self.plan.types[self.plan.root].shape, Shape::Bytes(None, _))
     }
 
     fn lacks_length(&self, frame: Frame<'_>) -> bool {
@@ -65,12 +65,12 @@ impl AvroCodec {
     }
 
     pub(crate) fn encode(&self, value: &Json<'_>, options: JsonOptions) -> Result<Vec<u8>> {
-        if self.is_bytes() {
+        if self.is_bytes() && !self.plan.has_decimals {
             return value.as_str().and_then(encode::latin1).ok_or_else(|| value.is_not("bytes"));
         }
         let mut encoder = Encoder::new(&self.plan, options.avro_json);
         encoder.value(self.plan.root, value, 0)?;
-        Ok(encoder.out)
+        if self.is_bytes() { wire::sized(&mut &encoder.out[..], None).map(<[u8]>::to_vec) } else { Ok(encoder.out) }
     }
 
     /// Returns the payload as Confluent's clients write it.

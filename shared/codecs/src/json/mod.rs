@@ -76,6 +76,11 @@ impl JsonCodec {
         let options = exact::BOUNDS.into_iter().fold(options, |options, keyword| {
             options.with_keyword(keyword, move |parent, limit, _| exact::bound(keyword, parent, limit))
         });
+        // In draft 7 the library checks what Java's and Python's validators let through, so their messages could not be read.
+        let options = options.without_content_media_type_support("application/json");
+        let options = ["base64", "base64url", "base32", "base32hex", "base16"]
+            .into_iter()
+            .fold(options, jsonschema::ValidationOptions::without_content_encoding_support);
         // The second engine backtracks without counting steps, so `check` tries its searches first.
         let options = if name_patterns.is_empty() {
             options.with_pattern_options(PatternOptions::regex().dfa_size_limit(pattern::DFA_BYTES))
