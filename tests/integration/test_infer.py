@@ -86,6 +86,23 @@ def test_tables_are_read_as_tools_print_them(text, registrar):
     assert fields(registrar("infer", "--columns", "-", input=text)) == TWO
 
 
+@pytest.mark.parametrize("text", [
+    "create table t (id int, name text, type text, size int);\nCOPY t (id, name, type, size) FROM stdin;\n1\ta\tb\t2\n\\.\n",
+    "create table t (id int, name text, type text, size int);\nINSERT INTO t (id, name, type, size) VALUES\n(1, 'a', 'b', 2);",
+    "create table t (\n id int,\n name text,\n type text,\n size int,\n unique (id, name, type)\n);",
+    "create table t (\n id int check (j #> '{a}' <> j #- '{b}'),\n name text default (j #>> '{a}'),\n # a, b\n type text, size int);",
+    'create table t (id int options(description="a (\\"b\\"), c"), name string, type string, size int);',
+    "create table t (id int, name text, type text, size int, key name (name), key date (size), unique text (id));",
+])
+def test_other_parts_of_sql_do_not_hide_the_columns(text, registrar):
+    assert fields(registrar("infer", "--columns", "-", input=text)) == "id:int? name:string? type:string? size:int?"
+
+
+def test_a_column_may_look_like_an_index(registrar):
+    table = "create table t (spatial geometry(Point, 4326), key varchar(max), a int4 unsigned, b int8 unsigned)"
+    assert fields(registrar("infer", "--columns", "-", input=table)) == "spatial:string? key:string? a:long? b:decimal(20,0)?"
+
+
 def test_every_built_in_type_of_postgresql_is_known(registrar):
     types = (TABLES / "postgresql-types.txt").read_text().splitlines()
     columns = ", ".join(f"c{at} {name}, a{at} {name}[]" for at, name in enumerate(types))
@@ -145,6 +162,9 @@ def test_another_type_is_mapped_by_a_flag(registrar):
     (["--columns", "-", "--dialect", "mysql"], "column_name,data_type\na,decimal", "a: decimal has no precision and scale"),
     (["--type", "json"], '{"a": [{"b": null}]}', "/a/*/b has no value but null"),
     ([], '{"a": {}}', "/a is always empty"),
+    (["--columns", "-"], "a,timestamp_ntz,no", "keeps only microseconds"),
+    (["--columns", "-", "--dialect", "snowflake"], "a,time,no", "keeps only microseconds"),
+    (["--columns", "-"], "create table t (a int /* , b int /* old */\n, c int */)", "line 2: */ ends no comment"),
     (["--columns", "-"], "create table t (a int", "do not end with )"),
 ])
 def test_nothing_is_guessed_in_silence(flags, text, said, registrar):

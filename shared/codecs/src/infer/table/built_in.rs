@@ -62,8 +62,8 @@ impl Scalar<'_> {
             (_, Some(Dialect::MySql)) if is_among(GEOMETRIES) => "bytes",
             ("boolean" | "bool", _) => "boolean",
             ("bit", _) if !self.has("varying") && self.arguments.is_none_or(|bits| bits == "1") => "boolean",
-            ("int" | "integer", _) if is_unsigned => "long",
-            ("bigint", _) if is_unsigned => return decimal("20"),
+            ("int" | "integer" | "int4", _) if is_unsigned => "long",
+            ("bigint" | "int8", _) if is_unsigned => return decimal("20"),
             ("xid8", _) => return decimal("20"),
             _ if is_among("bigint int8 int64 bigserial serial8 oid xid cid") => "long",
             _ if is_among(INTEGERS)
@@ -120,11 +120,14 @@ impl Scalar<'_> {
             "timestamp" | "timestamptz" | "timestamp_tz" | "timestamp_ltz" | "timestampltz" => "timestamp-micros",
             _ => return None,
         };
+        // Snowflake keeps nanoseconds unless the type has fewer digits.
+        let is_of_snowflake = dialect == Some(Dialect::Snowflake) || self.name.starts_with("timestamp_");
         let doubt = if self.name == "timestamp" && !is_local && !self.has("with") && dialect.is_none() {
             Some("is an instant, but has no time zone in PostgreSQL and Snowflake; --dialect decides")
         } else {
             self.arguments
                 .and_then(|digits| digits.parse::<u8>().ok())
+                .or(is_of_snowflake.then_some(9))
                 .filter(|&digits| digits > 6)
                 .map(|_| "keeps only microseconds")
         };

@@ -90,6 +90,10 @@ fn table(
     }
     let body =
         enclosed(tokens, open).ok_or_else(|| format!("line {line}: the columns of {table} do not end with )"))?;
+    // PostgreSQL nests comments and MySQL does not, so it is unknown what was meant to be left out.
+    if let Some(at) = body.windows(2).position(|pair| pair == [Token::Mark('*'), Token::Mark('/')]) {
+        return Err(format!("line {}: */ ends no comment; remove comments within comments", lines[open + 1 + at]));
+    }
     if !names.insert(table.clone()) {
         return Err(format!("line {line}: {table} is defined again, and only its first definition is read"));
     }
@@ -97,12 +101,14 @@ fn table(
     let end = open + body.len() + 2;
     let clauses = rest_of_statement(&tokens[end..]);
     let mut borrows = clauses.first().is_some_and(|next| next.is("inherits"));
-    for (at, item) in items(body) {
+    let definitions = items(body);
+    let defined = definitions.iter().filter_map(|(_, item)| Some(item.first()?.name()?.to_lowercase())).collect();
+    for (at, item) in definitions {
         let place = format!("line {}", lines[open + 1 + at]);
         description.notes.extend(missing_comma(item, &lines[open + 1 + at..]));
         match item {
             [like, ..] if like.is("like") => borrows = true,
-            _ if is_constraint(item) => keys.extend(primary_key(item)),
+            _ if is_constraint(item) && !is_column_like_index(item, &defined) => keys.extend(primary_key(item)),
             [name, definition @ ..] => {
                 columns.push(Column::defined(place, text(std::slice::from_ref(name)), definition));
             }
@@ -152,10 +158,23 @@ fn missing_comma(item: &[Token], lines: &[usize]) -> Option<String> {
         let [(at, name), (_, Token::Word(of))] = pair else { return None };
         let begins_line = *at > 1 && lines[*at] > lines[at - 1];
         let is_keyword = || begins_constraint(name) || BEFORE_TYPES.split(' ').any(|word| name.is(word));
-        let is_type = || Scalar { name: &of.to_lowercase(), arguments: None, words: "" }.in_avro(None).is_some();
-        let name = name.name().filter(|_| begins_line && !is_keyword() && is_type())?;
+        let name = name.name().filter(|_| begins_line && !is_keyword() && is_built_in(of))?;
         Some(format!("line {}: {name} is not read as a column, because no comma stands before it", lines[*at]))
     })
+}
+
+fn is_built_in(name: &str) -> bool {
+    Scalar { name: &name.to_lowercase(), arguments: None, words: "" }.in_avro(None).is_some()
+}
+
+/// Whether this is a column such as `spatial geometry(point)`. An index would have one of the `defined` names in its brackets.
+fn is_column_like_index(item: &[Token], defined: &HashSet<String>) -> bool {
+    let [name, Token::Word(of), Token::Mark('('), Token::Word(inside), ..] = item else { return false };
+    !begins_table_constraint(name) && is_built_in(of) && !defined.contains(&inside.to_lowercase())
+}
+
+fn begins_table_constraint(token: &Token) -> bool {
+    ["constraint", "primary", "foreign", "unique", "check"].into_iter().any(|word| token.is(word))
 }
 
 /// Columns may be named `key`, `index` and `exclude`; what stands in the brackets of their types begins with a digit.
@@ -170,7 +189,7 @@ fn is_constraint(item: &[Token]) -> bool {
     let is_plain = open.is_some_and(|open| {
         !item[..open].iter().any(|token| token.is("default") || token.is("check") || token.is("references"))
     });
-    begins_with("constraint primary foreign unique check")
+    item.first().is_some_and(begins_table_constraint)
         || (begins_with("key index fulltext spatial exclude") && lists_columns && is_plain)
 }
 

@@ -28,7 +28,8 @@ pub(super) fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> 
         let below = &lines[index + 1..];
         for delimiter in [b'\t', b',', b';'] {
             let first = separated(line, delimiter, 0).ok().and_then(|mut rows| rows.pop());
-            if let Some(Row { cells: headings, .. }) = first.filter(|row| are_headings(&row.cells)) {
+            let is_sql = || delimiter == b',' && creates_table(&lines[..=index].join("\n"));
+            if let Some(Row { cells: headings, .. }) = first.filter(|row| are_headings(&row.cells) && !is_sql()) {
                 let rows = separated(&below.join("\n"), delimiter, index + 1);
                 return Some(rows.map(|rows| Grid { headings, rows, has_commas: delimiter == b',' }));
             }
@@ -40,6 +41,11 @@ pub(super) fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> 
         }
     }
     None
+}
+
+/// After `CREATE TABLE`, a list such as `(id, name, type, size)` belongs to a key or to `INSERT`, although it looks like headings.
+fn creates_table(text: &str) -> bool {
+    text.contains('(') && super::ddl::read(text).is_some()
 }
 
 /// Reads a text whose first line is a row. Its first separator is that of all cells, since no name has one.

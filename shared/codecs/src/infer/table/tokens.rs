@@ -46,6 +46,8 @@ fn next(first: char, rest: &str) -> (Option<Token>, usize) {
     let is_of_word = |letter: char| letter.is_alphanumeric() || matches!(letter, '_' | '$');
     match first {
         _ if first.is_whitespace() => (None, first.len_utf8()),
+        // These operators of PostgreSQL begin like a comment of MySQL.
+        '#' if rest.starts_with("#>") || rest.starts_with("#- '") => (Some(Token::Mark(first)), 1),
         _ if rest.starts_with("--") || rest.starts_with("//") || first == '#' => (None, through(1, "\n")),
         _ if rest.starts_with("/*") => (None, through(2, "*/")),
         // In batch mode, `mysql` prints the line ends of SHOW CREATE TABLE so.
@@ -77,7 +79,8 @@ fn quoted_length(text: &str, quote: char) -> usize {
                 .strip_prefix(quote)
                 .is_some_and(|next| next.starts_with([',', ')', ':', '\n']) || next.starts_with(" NOT"))
         };
-        if (letter == quote && after.starts_with(quote)) || (letter == '\\' && !ends_string()) {
+        let is_escape = letter == '\\' && (quote == '"' || !ends_string());
+        if is_escape || (letter == quote && after.starts_with(quote)) {
             letters.next();
         } else if letter == quote {
             return at + 1;
