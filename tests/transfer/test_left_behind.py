@@ -3,7 +3,7 @@ import json
 from pathlib import Path
 
 import pytest
-from registries import STATE, Command, record, referrer, run
+from registries import STATE, Command, Registry, record, referrer, run
 from test_odd_input import stored
 from test_real_dumps import karapace, reversed_keys
 from test_topic_dump import dump, key, schema
@@ -17,6 +17,18 @@ def encrypt(registry, subject, **of_kek):
     registry.must("POST", KEKS, {"name": "k", "kmsType": "local-kms", "kmsKeyId": "id", **of_kek})
     registry.register(subject, A, ruleSet=RULES)
     registry.must("POST", f"{KEKS}/k/deks/{subject}", {} if of_kek else {"encryptedKeyMaterial": "YQ=="})
+
+
+def associate(registry, topic, **one):
+    registry.must("POST", "/associations", {"resourceName": topic, "resourceNamespace": "n", "resourceId": topic, "associations": [one]})
+
+
+def dissociate(registry, topic):
+    assert registry.send("DELETE", f"/associations/resources/{topic}?cascadeLifecycle=true").status == 204
+
+
+def associated(registry):
+    return {one["resourceId"]: one["subject"] for one in registry.must("GET", "/associations")}
 
 
 @pytest.fixture
@@ -75,6 +87,25 @@ def test_names_that_lead_nowhere_are_reported(source, target):
     assert notes.count("warning") == 3
 
 
+@pytest.mark.parametrize("pattern, stays", [(":.c:", True), (":.c:*", False)])
+def test_a_skipped_context_whose_subjects_stay_is_reported(source, target, pattern, stays):
+    source.register(":.c:s", A)
+    ended = run("import", target, "--from", source.url, "--skip", pattern)
+    assert ("`:.c:*` skips its subjects too" in ended.notes) == bool(target.versions()) == stays
+    assert ended.answer["notCopied"]["settings of skipped contexts"] == 1
+
+
+def test_a_url_that_ends_in_a_context_is_refused(source, target):
+    for name in ("s", ":.c:s"):
+        source.register(name, A)
+    source.set_mode(":.c:", "READONLY")
+    narrow_source, narrow_target = (Registry(one.url + "/contexts/.c") for one in (source, target))
+    for words in (("import", target, "--from", narrow_source.url), ("import", narrow_target, "--from", source.url),
+                  ("export", narrow_source, "--bundle", "bundle")):
+        assert "hides the default context" in run(*words, status=2).notes
+    assert target.versions() == {} and target.must("GET", "/mode") == {"mode": "READWRITE"}
+
+
 def test_karapace_keeps_its_producers_through_a_folder(target):
     run("export", karapace("config-only"), "--folder", "folder")
     run("import", target, "--from-folder", "folder")
@@ -89,8 +120,9 @@ def test_an_unreadable_json_schema_does_not_cost_the_others_their_producers(targ
     assert target.must("POST", "/subjects/fine", {"schemaType": "JSON", "schema": reversed_keys(text)})["id"] == 1
 
 
-def test_a_missing_reference_stops_only_its_subject(target):
-    user = referrer("R", "purged")
+@pytest.mark.parametrize("referred", ["purged", "user"])
+def test_a_missing_or_circular_reference_stops_only_its_subject(target, referred):
+    user = referrer("R", referred)
     dump([schema("fine", 1, 1), stored("user", 2, user["schema"], references=user["references"], deleted=True)])
     assert ("user", "reference") in run("import", target, "--from-topic-dump", "dump", status=3).kinds("differences")
     assert list(target.versions()) == [("fine", 1)] and target.register("new", A) == 3
@@ -103,6 +135,15 @@ def test_the_notices_of_kcat_and_the_jvm_are_skipped_and_a_short_dump_is_counted
     Path("dump").write_text("\n".join([*notices, Path("dump").read_text(), "Processed a total of 3 messages\n"]))
     ended = run("import", target, "--from-topic-dump", "dump")
     assert ended.answer["notCopied"] == {"records that the consumer has counted and the dump lacks": 2} and len(target.versions()) == 1
+
+
+@pytest.mark.parametrize("lines, note", [([0, 1, 2], None), ([2], "lacks 2 of the offsets 0 to 2"), ([0, 2, 1], "offset 1 follows offset 2")])
+def test_offsets_show_lost_and_moved_lines(target, lines, note):
+    dump([schema("a", 1, 1), schema("b", 1, 2), schema("c", 1, 3)], "kcat -J")
+    whole = Path("dump").read_text().splitlines(keepends=True)
+    Path("dump").write_text("".join(whole[line] for line in lines))
+    notes = run("import", target, "--from-topic-dump", "dump").notes
+    assert note in notes if note else "offset" not in notes
 
 
 def test_a_dump_without_line_ends_is_refused(target):
@@ -130,25 +171,78 @@ def test_an_undeleted_version_counts_as_copied(source):
     assert run("import", source, "--from-bundle", "bundle", "--only", "s").answer["written"] == 1
 
 
+def test_a_part_names_the_live_version_that_it_soft_deletes(source):
+    for text in (A, B):
+        source.register("s", text)
+    source.must("DELETE", "/subjects/s/versions/1")
+    run("export", source, "--bundle", "bundle")
+    source.must("POST", "/subjects/s/versions/1/undelete", {})
+    assert "s version 1 is live on the target" in run("import", source, "--from-bundle", "bundle", "--only", "s", "--dry-run").notes
+
+
 class TestWatch:
     @pytest.fixture
     def target(self, start):
         return start(REGISTRAR_ID_RANGE="1000-1999")
 
     @pytest.mark.parametrize("delete", ["", "?permanent=true"])
-    def test_it_goes_on_when_an_associated_subject_is_deleted(self, source, target, delete):
+    @pytest.mark.parametrize("is_own", [False, True])
+    def test_only_an_association_of_the_target_keeps_a_deleted_subject(self, source, target, delete, is_own):
         source.register("s", A)
         source.register("other", A)
-        source.must("POST", "/associations", {"resourceName": "t", "resourceNamespace": "n", "resourceId": "t", "associations": [{"subject": "s"}]})
+        associate(source, "t", subject="s")
         with Command("import", target, "--from", source.url, "--watch", "600") as watch:
             watch.until(lambda: "following" in watch.notes)
-            assert source.send("DELETE", "/associations/resources/t").status == 204
+            if is_own:
+                associate(target, "own", subject="s")
+            dissociate(source, "t")
             for query in sorted({"", delete}):
                 source.must("DELETE", "/subjects/s" + query)
             source.register("late", B)
             watch.process.terminate()
-            assert ("s", "associations") in watch.end(3).kinds("differences")
+            assert (("s", "associations") in watch.end(3 * is_own).kinds("differences")) == is_own
+        assert associated(target) == ({"own": "s"} if is_own else {})
         assert ("late", 1) in target.versions() and target.mode("other") is None
+        assert (target.versions() == source.versions()) != is_own
+
+    @pytest.mark.parametrize("env", [{}, {"REGISTRAR_CHANGES": "true"}])
+    def test_it_follows_associations_that_move_or_go(self, start, target, env):
+        source = start(**env)
+        for name in ("s", "other"):
+            source.register(name, A)
+        associate(source, "moved", subject="s")
+        associate(source, "strong", schema={"schema": B})
+        with Command("import", target, "--from", source.url, "--watch", "0.05") as watch:
+            watch.until(lambda: "following" in watch.notes)
+            for topic in ("moved", "strong"):
+                dissociate(source, topic)
+            associate(source, "moved", subject="other")
+            watch.until(lambda: associated(target) == {"moved": "other"} or "another association" in watch.notes)
+            watch.process.terminate()
+            watch.end(0)
+        assert associated(target) == {"moved": "other"} and target.versions() == source.versions()
+
+    def test_it_leaves_the_association_of_a_subject_that_has_left_import(self, source, target):
+        source.register("s", A)
+        associate(source, "t", schema={"schema": B})
+        with Command("import", target, "--from", source.url, "--watch", "600") as watch:
+            watch.until(lambda: "following" in watch.notes)
+            target.set_mode(":.n:t-value", "READWRITE")
+            dissociate(source, "t")
+            watch.process.terminate()
+            assert "the source has removed that of" in str(watch.end(3).answer)
+        assert associated(target) == {"t": ":.n:t-value"} and (":.n:t-value", 1) in target.versions()
+
+    def test_it_names_a_key_and_a_context_that_the_source_has_removed(self, source, target):
+        encrypt(source, "s")
+        source.must("POST", "/contexts", {"name": ".empty"})
+        with Command("import", target, "--from", source.url, "--watch", "600") as watch:
+            watch.until(lambda: "following" in watch.notes)
+            for path in (KEKS + "/k/deks/s", KEKS + "/k/deks/s?permanent=true", "/contexts/.empty"):
+                assert source.send("DELETE", path).status == 204
+            watch.process.terminate()
+            assert watch.end(3).kinds("differences") == {("s", "dek")} and "removal of the context .empty" in watch.notes
+        assert target.must("GET", KEKS + "/k/deks") == ["s"]
 
     def test_it_copies_the_versions_of_a_former_alias(self, source, target):
         source.register("real", A)

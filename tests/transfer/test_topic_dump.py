@@ -82,7 +82,6 @@ def test_redpanda_deletes_a_subject_without_naming_a_version(target):
     (lambda line: line.replace('"id"', '"metadata": {"properties": {"__enc__": "true"}}, "id"'), 1, "encrypted"),
     (lambda line: line.replace('"id": 2', '"id": 1'), 3, "another schema"),
     (lambda line: line.replace('"id": 2', '"id": 2147483648'), 3, "out of range"),
-    (lambda line: line.replace('"id"', '"references": [{"name": "n", "subject": "b", "version": 1}], "id"'), 3, "circular references"),
     (lambda line: line.replace('"b"', '"a"'), 0, "had id 1 before id 2"),
 ])
 def test_no_id_is_lost_without_a_word(target, damage, status, text):

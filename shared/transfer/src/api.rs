@@ -7,7 +7,7 @@ use crate::workers::Workers;
 use bytes::Bytes;
 use http::{Method, Response, StatusCode};
 use registrar_api::{ErrorBody, ErrorCode, Schema, SchemaString};
-use registrar_client::{Call, Failure, RegistryClient, Transport, calls, is_unknown_route, next_query};
+use registrar_client::{Call, Exit, Failure, RegistryClient, Transport, calls, is_unknown_route, next_query};
 use registrar_model::{ContextName, Subject};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;
@@ -101,6 +101,27 @@ impl Api {
     /// Returns whether this is the compatibility API of Apicurio, which has none of the additions of Confluent or registrar.
     pub(crate) fn is_apicurio(&self) -> bool {
         self.name.contains("/apis/ccompat/")
+    }
+
+    /// Refuses a URL that ends in a context. Behind it, that context answers for the default one and for the top level.
+    pub(crate) fn require_whole(&self) -> Result<(), Failure> {
+        let last = self.name.trim_end_matches('/').rsplit_once("/contexts/").map(|(_, last)| last);
+        if last.is_none_or(|last| last.contains('/') || matches!(last, "." | ":.:")) {
+            return Ok(());
+        }
+        Err(Exit::Usage.because(format!(
+            "{}: this URL hides the default context and the top level; remove `/contexts/` and what follows, and choose contexts with --only or --map-context of `import`",
+            self.name
+        )))
+    }
+
+    /// Returns whether the health check names Karapace. A gateway may hide it, so `false` proves nothing.
+    pub(crate) async fn says_karapace(&self) -> Result<bool, Failure> {
+        let answer = self.respond(&Call::<()>::new(Method::GET, "/_health", None)).await?;
+        let server = answer.headers().get(http::header::SERVER);
+        let health: Value = serde_json::from_slice(answer.body()).unwrap_or_default();
+        Ok(health["karapace_version"].is_string()
+            || server.is_some_and(|name| name.as_bytes().starts_with(b"Karapace/")))
     }
 
     /// Changes or deletes what may be absent.

@@ -54,6 +54,7 @@ pub struct Exported {
 impl Export {
     /// Reads the registry, and writes the files.
     pub async fn run(&self, api: &Api, note: Note) -> Result<Exported, Failure> {
+        api.require_whole()?;
         let key = self.signing_key.as_deref().map(SigningKey::read).transpose()?;
         let access = if self.complete { server_entries::read_access(api).await? } else { Vec::new() };
         let also = self.also.iter().map(|name| Subject::parse(name)).collect();

@@ -61,6 +61,8 @@ pub(crate) struct Inventory {
     pub(crate) hides_keks: bool,
     /// Whether it is a chosen part of its source, which is added to whatever else the target has.
     pub(crate) is_part: bool,
+    /// Whether the source is Karapace; `None` if only the texts can tell.
+    pub(crate) is_karapace: Option<bool>,
 }
 
 impl Inventory {

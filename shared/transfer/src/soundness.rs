@@ -10,6 +10,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// The end of the finding about a reference to a version that does not exist.
 pub(crate) const MISSING: &str = "which is missing";
+/// The end of the finding about a version whose references lead into a circle.
+pub(crate) const CIRCULAR: &str = "has circular references";
 
 /// Returns what is wrong with ids, numbers and references.
 pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
@@ -30,7 +32,7 @@ pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
             found("reference", format!("refers to {target}, {MISSING}"));
         }
         if !ordered.contains(key) {
-            found("reference", "has circular references".to_owned());
+            found("reference", CIRCULAR.to_owned());
         }
     }
     findings

@@ -73,8 +73,9 @@ impl Following {
         let settings = plan.settings.iter().map(|key| &key.1);
         let conflicts = plan.conflicts.iter().map(|conflict| &conflict.subject);
         let stale: BTreeSet<_> = versions.chain(settings).chain(conflicts).cloned().collect();
-        let is_narrow =
-            plan.settings.iter().all(|key| key.0 == SettingKind::Config) && !stale.iter().any(Subject::is_context);
+        let is_narrow = plan.settings.iter().all(|key| key.0 == SettingKind::Config)
+            && plan.dissociations.is_empty()
+            && !stale.iter().any(Subject::is_context);
         self.target = (is_narrow && self.source.is_some() && source.entries.is_empty())
             .then(|| KeptTarget { inventory: target.clone(), stale });
     }

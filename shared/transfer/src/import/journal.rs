@@ -24,6 +24,12 @@ impl Mark {
     pub(super) fn setting((kind, scope): &SettingKey, value: Option<&Value>) -> Self {
         Self(format!("{} of {}", kind.name(), shown(scope)), value.map(|value| checksum(&value.to_string())))
     }
+
+    /// One association has a mark of its own, since the target may have others with the same subject.
+    pub(super) fn association(subject: &Subject, one: &Value) -> Self {
+        let name = format!("{} association of {} with {subject}", one["associationType"], one["resourceId"]);
+        Self(name, Some(checksum(&one.to_string())))
+    }
 }
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -85,6 +91,11 @@ impl Journal {
     /// Notes a value that the next writes may leave.
     pub(super) fn allow(&mut self, Mark(name, value): Mark) {
         self.expected.entry(name).or_insert_with(|| [None].into()).insert(value);
+    }
+
+    /// Takes back a value that the import has removed. If it appears again, another writer has set it.
+    pub(super) fn disallow(&mut self, Mark(name, value): Mark) {
+        self.expected.entry(name).and_modify(|values| values.retain(|other| *other != value));
     }
 
     /// Returns the checksums of the values that a version or setting may have.

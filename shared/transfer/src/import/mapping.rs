@@ -80,6 +80,14 @@ impl Mapping {
         skipped.extend(source.entries.keys().map(|key| &key.scope).chain(&source.skipped).cloned());
         skipped.retain(|scope| self.skips(scope));
         source.leave_out("skipped subjects", skipped.iter().filter(|scope| !scope.is_context()).count());
+        source.leave_out("settings of skipped contexts", skipped.iter().filter(|scope| scope.is_context()).count());
+        let staying = source.subjects().into_iter().filter(|subject| !self.skips(subject));
+        let contexts: BTreeSet<_> = staying.map(|subject| scope_of(subject.context())).collect();
+        for scope in contexts.iter().filter(|scope| !scope.context().is_default() && self.skips(scope)) {
+            source.notes.insert(format!(
+                "warning: `{scope}` skips only that context's settings; `{scope}*` skips its subjects too"
+            ));
+        }
         let names: Vec<_> = skipped.iter().map(shown).collect();
         for pattern in self.skip.iter().filter(|pattern| !names.iter().any(|name| pattern.matches(name))) {
             source.notes.insert(format!("warning: `{}` is to be skipped, and matches no subject", spelled(pattern)));

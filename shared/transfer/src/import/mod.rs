@@ -110,6 +110,7 @@ impl Import {
         listen: impl FnOnce() -> Result<S, Failure>,
     ) -> Result<Outcome, Failure> {
         let Self { options, api, file, mut journal } = self;
+        source.api().into_iter().chain([&api]).try_for_each(Api::require_whole)?;
         journal.begin(&format!("{} {:?}", source.name(), options.mapping));
         let mut session = Session::new(&options, api, source, file, journal);
         let outcome = Box::pin(copy(&mut session, &options, listen)).await;

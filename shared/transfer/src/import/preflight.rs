@@ -7,7 +7,7 @@ use crate::config;
 use crate::finding::Finding;
 use crate::inventory::{IMPORT, Inventory, LEVEL, SettingKey, SettingKind, scope_of};
 use crate::order::waves;
-use crate::soundness::MISSING;
+use crate::soundness::{CIRCULAR, MISSING};
 use crate::version::{StoredVersion, VersionKey};
 use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
@@ -22,6 +22,8 @@ pub(super) struct ImportPlan {
     pub(super) conflicts: Vec<Finding>,
     /// Versions that a watch has copied, and the source has permanently deleted since.
     pub(super) removals: BTreeSet<VersionKey>,
+    /// Associations that a watch has copied, and the source has removed or changed since. The rest is planned again after them.
+    pub(super) dissociations: Vec<(Subject, Value)>,
     /// The subjects to switch to IMPORT. An empty context may stand for its subjects.
     pub(super) switches: BTreeSet<Subject>,
     /// Those of them that have versions. They are switched with force, which deletes nothing.
@@ -41,7 +43,7 @@ pub(super) struct ImportPlan {
 impl ImportPlan {
     /// Returns the number of changes before the end.
     pub(super) fn changes(&self) -> usize {
-        self.removals.len() + self.changed_versions().count() + self.settings.len()
+        self.dissociations.len() + self.removals.len() + self.changed_versions().count() + self.settings.len()
     }
 
     /// Returns whether the plan switches a subject that has no version, so that no other importer has written to it.
@@ -50,11 +52,12 @@ impl ImportPlan {
             && !self.forced.contains(subject)
     }
 
-    /// Returns whether a conflict keeps the import from writing. A text that cannot be read, or that lacks a reference, stops only
-    /// its subject and referrers.
+    /// Returns whether a conflict keeps the import from writing. A text that cannot be read, or whose references do not resolve,
+    /// stops only its subject and referrers.
     pub(super) fn is_blocked(&self) -> bool {
         let is_local = |conflict: &Finding| {
-            conflict.kind == "text" || [IN_CONFLICT, MISSING].iter().any(|end| conflict.message.ends_with(end))
+            conflict.kind == "text"
+                || [IN_CONFLICT, MISSING, CIRCULAR].iter().any(|end| conflict.message.ends_with(end))
         };
         !self.conflicts.iter().all(is_local)
     }
@@ -84,6 +87,9 @@ impl Preflight<'_> {
             if let Err(why) = self.plan_version(key, &mut plan) {
                 plan.conflicts.push(Finding::new("version", &key.subject, format!("version {}: {why}", key.number)));
             }
+        }
+        if self.follows {
+            self.plan_dissociations(&mut plan);
         }
         self.check_ids(&mut plan);
         self.check_deletes(&mut plan);
@@ -134,6 +140,25 @@ impl Preflight<'_> {
             (None, _) => {}
         }
         Ok(())
+    }
+
+    fn plan_dissociations(&mut self, plan: &mut ImportPlan) {
+        let wanted = associations(self.source);
+        for (place, (subject, one)) in associations(self.target) {
+            if wanted.get(&place) == Some(&(subject, one)) || !self.journal.expects(&Mark::association(subject, one)) {
+                continue;
+            }
+            // In any other mode, the removal of a STRONG association deletes its subject.
+            if self.target.mode(subject) == IMPORT {
+                plan.dissociations.push((subject.clone(), one.clone()));
+            } else {
+                let why = format!("the source has removed that of {}, and the subject is not in IMPORT", place.0);
+                plan.conflicts.push(Finding::new("associations", subject, why));
+            }
+        }
+        for (subject, one) in wanted.into_values() {
+            self.journal.allow(Mark::association(subject, one));
+        }
     }
 
     fn check_ids(&self, plan: &mut ImportPlan) {

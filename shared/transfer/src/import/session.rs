@@ -2,13 +2,13 @@
 
 use super::entry_plan::{self, EntryPlan};
 use super::following::Following;
-use super::journal::{Journal, JournalFile};
+use super::journal::{Journal, JournalFile, Mark};
 use super::preflight::{ImportPlan, Preflight};
 use super::report::Comparison;
 use super::source::{Source, Wanted};
 use super::{ImportOptions, PlanSummary, id_table, modes, reservation, selection, texts, writer};
 use crate::api::Api;
-use crate::entries::EntryKind;
+use crate::entries::{EntryKey, EntryKind};
 use crate::finding::Finding;
 use crate::inventory::{IMPORT, Inventory, SettingKind};
 use crate::sources::catalog::Catalog;
@@ -41,6 +41,8 @@ pub(super) struct Session<'a> {
     written: usize,
     /// What the target has refused in the last round.
     refused: Vec<Finding>,
+    /// The KEKs and DEKs that the source has had in any round.
+    keys: BTreeSet<EntryKey>,
     following: Following,
     /// Whether this round is one of a watch between its first and its last. Such a round scans no table.
     is_between: bool,
@@ -67,6 +69,7 @@ impl<'a> Session<'a> {
             said: BTreeSet::new(),
             written: 0,
             refused: Vec::new(),
+            keys: BTreeSet::new(),
             following: Following::default(),
             is_between: false,
             catalog: None,
@@ -89,9 +92,19 @@ impl<'a> Session<'a> {
         let wanted = Box::pin(self.source.read(self.options, with_entries, &mut self.following)).await?;
         self.say_once(wanted.inventory.notes.iter().cloned());
         self.scopes.extend(wanted.inventory.scopes());
+        let keys = wanted.inventory.entries.keys().filter(|key| matches!(key.kind, EntryKind::Kek | EntryKind::Dek));
+        self.keys.extend(keys.cloned());
         let mut round =
             Round { wanted, target: Inventory::default(), plan: ImportPlan::default(), entries: EntryPlan::default() };
         self.plan(&mut round).await?;
+        if round.wanted.inventory.is_part {
+            let live = round.plan.soft_deletes.iter().filter(|key| round.target.versions.contains_key(key));
+            self.say_once(
+                live.map(|key| {
+                    format!("warning: {key} is live on the target, and becomes soft-deleted as in the source")
+                }),
+            );
+        }
         Ok(round)
     }
 
@@ -168,10 +181,18 @@ impl<'a> Session<'a> {
     }
 
     pub(super) async fn write(&mut self, round: &mut Round) -> Result<(), Failure> {
-        if !round.plan.removals.is_empty() {
-            if round.wanted.inventory.versions.is_empty() {
-                return Err("the source shows no schema at all, so nothing is deleted on the target".into());
+        let removes = !round.plan.removals.is_empty() || !round.plan.dissociations.is_empty();
+        if removes && round.wanted.inventory.versions.is_empty() {
+            return Err("the source shows no schema at all, so nothing is deleted on the target".into());
+        }
+        if !round.plan.dissociations.is_empty() {
+            writer::dissociate(&self.api, &round.plan).await?;
+            for (subject, one) in &round.plan.dissociations {
+                self.journal.disallow(Mark::association(subject, one));
             }
+            self.plan(round).await?;
+        }
+        if !round.plan.removals.is_empty() {
             self.file.save(&self.journal)?;
             writer::remove(&self.api, &round.plan, &round.target).await?;
             self.plan(round).await?;
@@ -265,6 +286,8 @@ impl<'a> Session<'a> {
         let target = self.read_target(source).await?;
         self.write_id_table(&wanted, &target)?;
         self.say_once(source.not_copied());
+        refused.extend(self.removed_keys(source));
+        self.say_once(self.removed_contexts(source, &target));
         let is_left = |one: &&Subject| target.own_mode(one) == Some(IMPORT) && source.own_mode(one) != Some(IMPORT);
         for subject in source.subjects().into_iter().filter(is_left) {
             (self.options.note)(&format!("{subject} was in IMPORT before this import, and stays so"));
@@ -288,6 +311,23 @@ impl<'a> Session<'a> {
         comparison.differences.sort();
         comparison.differences.dedup();
         Ok(comparison)
+    }
+
+    /// A watch destroys no key, but one that was deleted to make data unreadable must not live on unnoticed.
+    fn removed_keys(&self, source: &Inventory) -> Vec<Finding> {
+        let removed = self.keys.iter().filter(|key| !source.hides_keks && !source.entries.contains_key(key));
+        removed
+            .map(|key| {
+                entry_plan::finding(key, "the source no longer shows it, and a watch deletes no key permanently")
+            })
+            .collect()
+    }
+
+    fn removed_contexts(&self, source: &Inventory, target: &Inventory) -> Vec<String> {
+        let keys = target.settings.keys().filter(|key| key.0 == SettingKind::Context);
+        keys.filter(|key| !source.settings.contains_key(key) && self.journal.knows(&Mark::setting(key, None)))
+            .map(|(_, scope)| format!("not copied: the removal of the context {}", scope.context().as_str()))
+            .collect()
     }
 
     fn write_id_table(&mut self, wanted: &Wanted, target: &Inventory) -> Result<(), Failure> {

@@ -23,8 +23,13 @@ use std::path::{Path, PathBuf};
 pub struct Origin(Kind);
 
 enum Kind {
-    /// With the scopes that are read even if no list has them.
-    Server(Api, BTreeSet<Subject>),
+    Server {
+        api: Api,
+        /// The scopes that are read even if no list has them.
+        also: BTreeSet<Subject>,
+        /// It is asked once: another answer in a later round would make a watch replace texts.
+        says_karapace: Option<bool>,
+    },
     /// It is read once, so the import takes the inventory.
     File(PathBuf, Box<Inventory>, Author),
     Glue {
@@ -45,7 +50,7 @@ enum Author {
 impl Origin {
     /// A Confluent-compatible registry. The scopes of `also` are read even if no list has them.
     pub fn server(api: Api, also: &[String]) -> Self {
-        Self(Kind::Server(api, also.iter().map(|name| Subject::parse(name)).collect()))
+        Self(Kind::Server { api, also: also.iter().map(|name| Subject::parse(name)).collect(), says_karapace: None })
     }
 
     /// The records of a `_schemas` topic.
@@ -113,7 +118,7 @@ impl Wanted {
 impl Source {
     pub(super) fn name(&self) -> String {
         match &self.origin.0 {
-            Kind::Server(api, _) => api.name.clone(),
+            Kind::Server { api, .. } => api.name.clone(),
             Kind::File(path, ..) => path.display().to_string(),
             Kind::Glue { registry, suffix, .. } if suffix.is_empty() => format!("Glue {registry}"),
             Kind::Glue { registry, suffix, .. } => format!("Glue {registry} with the suffix {suffix}"),
@@ -121,7 +126,7 @@ impl Source {
     }
 
     pub(super) fn api(&self) -> Option<&Api> {
-        if let Kind::Server(api, _) = &self.origin.0 { Some(api) } else { None }
+        if let Kind::Server { api, .. } = &self.origin.0 { Some(api) } else { None }
     }
 
     /// A watch reads KEKs, DEKs, drafts and rules only in its first and last round, `with_entries`.
@@ -133,9 +138,14 @@ impl Source {
     ) -> Result<Wanted, Failure> {
         let ImportOptions { mapping, complete, only, .. } = options;
         let (mut inventory, uuids, author) = match &mut self.origin.0 {
-            Kind::Server(api, also) => {
+            Kind::Server { api, also, says_karapace } => {
                 let whole = Box::pin(read_server(api, also, options, with_entries));
-                let inventory = following.source(api, options, with_entries, whole).await?;
+                let mut inventory = following.source(api, options, with_entries, whole).await?;
+                if says_karapace.is_none() {
+                    let may_be = inventory.catalog.is_none() && !server::has_guids(&inventory) && !api.is_apicurio();
+                    *says_karapace = Some(may_be && api.says_karapace().await?);
+                }
+                inventory.is_karapace = says_karapace.filter(|&says| says);
                 // A list that changes between its pages can miss a subject, which a watch must not take for a delete.
                 also.extend(inventory.scopes());
                 (inventory, None, Author::Registry)
@@ -156,13 +166,17 @@ impl Source {
         mapping.note_skips(&mut inventory);
         mapping.note_names(&mut inventory);
         let sorts_keys = uuids.is_none() && texts::sorts_keys(&inventory);
+        let is_karapace = inventory.is_karapace == Some(true);
+        let is_doubtful = uuids.is_none() && !sorts_keys && texts::may_sort_keys(&inventory);
         let top = inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
         let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
         let mut inventory = mapping.apply(inventory)?;
         drop_wide_import_modes(&mut inventory);
         if sorts_keys {
             texts::note_respelled_numbers(&mut inventory);
-            texts::normalize_json_subjects(&mut inventory, &top, mapping)?;
+            texts::normalize_json_subjects(&mut inventory, &top, mapping, is_karapace)?;
+        } else if is_doubtful {
+            texts::note_doubt(&mut inventory);
         }
         let may_be_normalized = author == Author::Registry && !sorts_keys;
         let texts = Texts { accepts_new_guids: self.accepts_new_guids, may_be_verbatim: true, may_be_normalized };

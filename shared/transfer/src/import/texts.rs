@@ -4,11 +4,13 @@ use super::mapping::Mapping;
 use crate::finding::Finding;
 use crate::inventory::{Inventory, SettingKind};
 use crate::soundness::parsed;
+use crate::sources::server::has_guids;
 use crate::version::{Content, VersionKey};
 use registrar_formats::Schema;
 use registrar_formats::json_text::{Json, JsonSyntax};
 use registrar_model::Subject;
 use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Copy)]
 pub(super) struct Texts {
@@ -91,16 +93,35 @@ pub(super) fn canonicalize_foreign(target: &mut Inventory) {
     }
 }
 
-/// Returns whether the source sorts the keys of schemas, as Karapace does. Neither a dump nor an answer names the product.
+/// Returns whether the source sorts the keys of schemas, as Karapace does. The texts tell if nothing else has.
 pub(super) fn sorts_keys(source: &Inventory) -> bool {
-    if source.versions.values().any(|version| version.guid.is_some()) {
+    if has_guids(source) {
         return false;
     }
     let of_type = |name: &'static str| source.versions.iter().filter(move |(_, one)| one.content.schema_type == name);
     // A text that cannot be read says nothing about the others.
-    of_type("AVRO").any(|(_, one)| is_sorted_record(&one.content.schema))
+    source.is_karapace == Some(true)
+        || of_type("AVRO").any(|(_, one)| is_sorted_record(&one.content.schema))
         || (of_type("JSON").all(|(key, _)| is_normal(source, key) || parsed(source, key).is_err())
             && of_type("JSON").any(|(key, one)| has_order(&one.content) && is_normal(source, key)))
+}
+
+/// Returns whether nothing speaks against Karapace, which has no guids and answers no Avro record with its type first.
+pub(super) fn may_sort_keys(source: &Inventory) -> bool {
+    let is_unsorted_record =
+        |content: &Content| content.schema_type == "AVRO" && content.schema.starts_with(r#"{"type":"record""#);
+    source.is_karapace.is_none()
+        && !has_guids(source)
+        && !source.versions.values().any(|version| is_unsorted_record(&version.content))
+}
+
+/// Warns if some JSON Schemas have sorted keys, of a source that may be Karapace.
+pub(super) fn note_doubt(source: &mut Inventory) {
+    let sorted = source.versions.iter().find(|(key, one)| has_order(&one.content) && is_normal(source, key));
+    let note = sorted.map(|(key, _)| format!(
+        "warning: only some JSON Schemas have sorted keys, such as {key}, so no subject gets `normalize`; if the source is Karapace, set it on the subjects with sorted keys, or their producers will not find them"
+    ));
+    source.notes.extend(note);
 }
 
 /// Confluent prints the type of an Avro schema first. The files of a folder are indented.
@@ -149,34 +170,72 @@ fn some_float(text: &str) -> Option<String> {
 /// break the lookups of Protobuf schemas.
 ///
 /// A subject with a configuration of its own inherits nothing, so it starts from `inherited`, that of the source's top level.
+/// Karapace also sorts the texts that it has taken over unsorted, so with `is_karapace` these are sorted here.
 pub(super) fn normalize_json_subjects(
     source: &mut Inventory,
     inherited: &Value,
     mapping: &Mapping,
+    is_karapace: bool,
 ) -> Result<(), String> {
     let is_json = |subject: &&Subject| source.versions_of(subject).any(|(_, one)| has_order(&one.content));
     let subjects: Vec<_> = source.subjects().into_iter().filter(is_json).cloned().collect();
-    for subject in subjects {
-        let keys: Vec<_> = source.versions_of(&subject).map(|(key, _)| key.clone()).collect();
-        let is_found = |key: &VersionKey| source.versions[key].deleted || is_normal(source, key);
-        if mapping.keeps(SettingKind::Config, &subject) || !keys.iter().all(is_found) {
+    let (mut chosen, mut changes) = (BTreeSet::new(), BTreeMap::new());
+    for subject in subjects.iter().filter(|subject| !mapping.keeps(SettingKind::Config, subject)) {
+        let mut is_found = true;
+        for (key, version) in source.versions_of(subject) {
+            match normal_content(source, key, is_karapace) {
+                Some(content) => changes.extend((content != version.content).then(|| (key.clone(), content))),
+                None => is_found &= version.deleted,
+            }
+        }
+        chosen.extend(is_found.then_some(subject));
+    }
+    keep_shared_ids(source, &mut chosen, &changes);
+    for (key, content) in changes.into_iter().filter(|(key, _)| chosen.contains(&key.subject)) {
+        source.versions.entry(key).and_modify(|version| version.content = content);
+    }
+    for subject in &subjects {
+        if !chosen.contains(subject) {
             source.notes.insert(format!(
                 "{subject} does not get `normalize`, so it finds its JSON Schemas only as they are stored"
             ));
             continue;
         }
-        let mut config = source.setting(SettingKind::Config, &subject).unwrap_or(inherited).clone();
+        let mut config = source.setting(SettingKind::Config, subject).unwrap_or(inherited).clone();
         config["normalize"] = true.into();
-        source.set(SettingKind::Config, subject, config)?;
-        for key in &keys {
-            if let Some(version) = source.versions.get_mut(key).filter(|one| one.content.schema_type == "JSON") {
-                // A normalized lookup sorts the references, too.
-                version.content.references.sort_by(|a, b| (&a.subject, a.version).cmp(&(&b.subject, b.version)));
-            }
-        }
+        source.set(SettingKind::Config, subject.clone(), config)?;
         source
             .notes
             .insert("the source finds JSON Schemas in any order of keys, so their subjects get `normalize` beside their present level".to_owned());
     }
     Ok(())
+}
+
+/// Returns a version in the form that a normalized lookup finds, unless that needs a text which the source does not answer.
+fn normal_content(source: &Inventory, key: &VersionKey, is_karapace: bool) -> Option<Content> {
+    let (schema, mut content) = (parsed(source, key).ok()?, source.versions[key].content.clone());
+    let (normal, is_json) = (schema.normalized().ok()?, content.schema_type == "JSON");
+    if normal.text() != schema.text() {
+        content.schema = (is_karapace && is_json).then(|| normal.text().into())?;
+    }
+    if is_json {
+        // A normalized lookup sorts the references, too.
+        content.references.sort_by(|a, b| (&a.subject, a.version).cmp(&(&b.subject, b.version)));
+    }
+    Some(content)
+}
+
+/// An id has one content, so a subject drops out if it would change an id that a subject without `normalize` has too.
+fn keep_shared_ids(source: &Inventory, chosen: &mut BTreeSet<&Subject>, changes: &BTreeMap<VersionKey, Content>) {
+    loop {
+        let others = source.versions.iter().filter(|(key, _)| !chosen.contains(&key.subject));
+        let kept: BTreeSet<_> = others.map(|(key, version)| (key.subject.context(), version.id)).collect();
+        let before = chosen.len();
+        for key in changes.keys().filter(|key| kept.contains(&(key.subject.context(), source.versions[*key].id))) {
+            chosen.remove(&key.subject);
+        }
+        if chosen.len() == before {
+            return;
+        }
+    }
 }

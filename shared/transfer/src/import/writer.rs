@@ -4,7 +4,7 @@ use super::modes;
 use super::preflight::ImportPlan;
 use crate::api::{Api, is_odd_schema, soft_delete};
 use crate::config;
-use crate::entries::{EntryKey, members};
+use crate::entries::{EntryKey, members, text};
 use crate::finding::Finding;
 use crate::inventory::{Inventory, SettingKey, SettingKind, shown};
 use crate::order::waves;
@@ -26,6 +26,18 @@ pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> 
         .in_waves("removing", only(waves(target).iter().rev(), |key| plan.removals.contains(key)), remove)
         .await
         .map(drop)
+}
+
+/// Removes the associations that the source no longer has. A STRONG one needs the cascade, which deletes no subject in IMPORT.
+pub(super) async fn dissociate(api: &Api, plan: &ImportPlan) -> Result<(), Failure> {
+    for (_, one) in &plan.dissociations {
+        let call = calls::associations::delete(text(&one["resourceId"]))
+            .with("resourceType", text(&one["resourceType"]))
+            .with("associationType", text(&one["associationType"]))
+            .flag("cascadeLifecycle", one["lifecycle"] == "STRONG");
+        api.change_if_present(call).await?;
+    }
+    Ok(())
 }
 
 /// Returns whether the registry has the calls for states and undeletes, which are registrar's own. `key` is a version that it has.

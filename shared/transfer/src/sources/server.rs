@@ -209,7 +209,7 @@ async fn read_versions_of_scope(
 }
 
 /// Registries with guids answer 404 for a setting that a subject only inherits.
-fn has_guids(inventory: &Inventory) -> bool {
+pub(crate) fn has_guids(inventory: &Inventory) -> bool {
     inventory.versions.values().any(|version| version.guid.is_some())
 }
 

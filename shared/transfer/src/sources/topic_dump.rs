@@ -8,6 +8,7 @@ use crate::version::{NamedVersion, VersionKey};
 use registrar_model::{ContextName, Subject};
 use serde::Deserialize;
 use serde_json::{Deserializer, Value, json};
+use std::collections::BTreeSet;
 
 const NO_KEY: &str = "the line has no key with `keytype`; print the topic with its keys (print.key=true)";
 
@@ -19,10 +20,14 @@ pub(crate) fn read(text: &str) -> Result<Inventory, String> {
     let (mut inventory, mut replayed, mut ignored) = (Inventory::default(), 0, 0);
     // The key registry has a topic of its own.
     inventory.hides_keks = true;
+    let mut offsets = Vec::new();
     for record in records(text) {
         let (line, number) = record?;
         let at_line = |why| format!("line {number}: {why}: {}", quoted(&line));
         let record = TopicRecord::parse(&marked(&line)).map_err(at_line)?;
+        offsets.extend(record.offset);
+        // One product may have taken the topic over from another, so the last sign counts.
+        inventory.is_karapace = record.is_of_karapace().or(inventory.is_karapace);
         if record.has_lost_a_race().map_err(at_line)? {
             ignored += 1;
         } else {
@@ -35,6 +40,7 @@ pub(crate) fn read(text: &str) -> Result<Inventory, String> {
         return Err(format!("{misplaced}; dump the registry's own topic, not a copy"));
     }
     inventory.notes.extend((ignored > 0).then_some(misplaced));
+    note_offsets(&offsets, &mut inventory);
     inventory.leave_out(
         "records that the consumer has counted and the dump lacks",
         announced(text).saturating_sub(replayed + ignored),
@@ -47,11 +53,29 @@ pub(crate) fn read(text: &str) -> Result<Inventory, String> {
     if replayed > 0 { Ok(inventory) } else { Err("the dump has no record".to_owned()) }
 }
 
+/// Says what the offsets show of lost or moved lines. Compaction leaves gaps too, so neither is an error.
+fn note_offsets(offsets: &[u64], inventory: &mut Inventory) {
+    let present: BTreeSet<_> = offsets.iter().collect();
+    let Some(&&last) = present.last() else { return };
+    let absent = last.saturating_add(1).saturating_sub(present.len() as u64);
+    if absent > 0 {
+        inventory.notes.insert(format!(
+            "the dump lacks {absent} of the offsets 0 to {last}; unless compaction has removed them, it is not whole"
+        ));
+    }
+    if let Some((before, after)) = offsets.iter().zip(&offsets[1..]).find(|(before, after)| before > after) {
+        inventory.notes.insert(format!(
+            "warning: offset {after} follows offset {before}; records count in the order of the file, so an older one may undo a newer one"
+        ));
+    }
+}
+
 struct TopicRecord {
     key: Value,
     /// Null for a tombstone.
     value: Value,
     offset: Option<u64>,
+    has_type_last: Option<bool>,
 }
 
 impl TopicRecord {
@@ -66,8 +90,9 @@ impl TopicRecord {
                 return Err("the line has more than one record; put each on its own line".to_owned());
             }
             let member = |value: &Value| value.as_str().map_or_else(|| Ok(value.clone()), json_or_null);
-            let value = member(first.get("payload").unwrap_or(&first["value"]))?;
-            return Ok(Self { key: member(&first["key"])?, value, offset: first["offset"].as_u64() });
+            let payload = first.get("payload").unwrap_or(&first["value"]);
+            let (value, has_type_last) = (member(payload)?, payload.as_str().and_then(has_type_last));
+            return Ok(Self { key: member(&first["key"])?, value, offset: first["offset"].as_u64(), has_type_last });
         }
         if rest.is_empty() {
             return Err("the line ends after the key".to_owned());
@@ -76,7 +101,12 @@ impl TopicRecord {
             .split_once("Offset:")
             .and_then(|(_, rest)| rest.split(|one: char| !one.is_ascii_digit()).next()?.parse().ok());
         let value = json_or_null(rest.trim_start_matches(|one: char| one != '{' && !one.is_alphanumeric()))?;
-        Ok(Self { key: first, value, offset })
+        Ok(Self { key: first, value, offset, has_type_last: has_type_last(rest) })
+    }
+
+    /// Early releases of Redpanda write values as Karapace does, but only Redpanda's keys have `seq`.
+    fn is_of_karapace(&self) -> Option<bool> {
+        if self.key.get("seq").is_some() { Some(false) } else { self.has_type_last }
     }
 
     fn replay(&self, inventory: &mut Inventory) -> Result<(), String> {
@@ -120,6 +150,14 @@ impl TopicRecord {
             self.offset.ok_or("a key with `seq` counts only at that offset; print the offsets (print.offset=true)")?;
         Ok(offset != expected)
     }
+}
+
+/// Returns whether a value has its type last, as Karapace writes it, or else before its text, as Confluent does.
+fn has_type_last(value: &str) -> Option<bool> {
+    if [r#","schemaType":"JSON"}"#, r#","schemaType":"PROTOBUF"}"#].iter().any(|end| value.trim_end().ends_with(end)) {
+        return Some(true);
+    }
+    (value.find(r#""schemaType":"#)? < value.find(r#""schema":"#)?).then_some(false)
 }
 
 fn json_or_null(text: &str) -> Result<Value, String> {
