@@ -1,10 +1,8 @@
 """`push`, `init`, `pull`, and the local imports of `register`, `lookup` and `check --subject`."""
-import http.server
 import json
 import os
 import subprocess
 import sys
-import threading
 
 import fastavro
 import jsonschema
@@ -16,6 +14,7 @@ from confluent_kafka.schema_registry.json_schema import JSONSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 from schema_trees import MONEY, ORDER, SHOP, closed, protoc, record, said, write
+from serve.stub import Response
 
 ROOTS = ("proto", "avro", "json")
 MONEY_FILE, ORDER_FILE = "proto/acme/common/v1/money.proto", "proto/acme/orders/v1/order.proto"
@@ -122,26 +121,12 @@ def test_the_warnings_of_content_rules_are_printed(online, tmp_path, words):
 
 
 @pytest.mark.parametrize("status, warns", [(404, False), (403, True)])
-def test_a_registry_without_modes_and_dry_runs_takes_a_push(registrar, tmp_path, status, warns):
-    class Registry(http.server.BaseHTTPRequestHandler):
-        def do_GET(self):
-            self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            code, body = {"/subjects/A/versions": (200, {"id": 7, "version": 1}),
-                          "/subjects/A/versions/latest": (404, {"error_code": 40401, "message": "Subject not found"}),
-                          }.get(self.path.partition("?")[0], (status, {"error_code": status, "message": "No"}))
-            self.send_response(code)
-            self.end_headers()
-            self.wfile.write(json.dumps(body).encode())
-
-        do_POST = do_GET
-
+def test_a_registry_without_modes_and_dry_runs_takes_a_push(registrar, stub, tmp_path, status, warns):
+    answers = {"/subjects/A/versions": Response({"id": 7, "version": 1}),
+               "/subjects/A/versions/latest": Response({"error_code": 40401, "message": "Subject not found"}, 404)}
+    other = stub(lambda request: answers.get(request.path.partition("?")[0], Response({"error_code": status, "message": "No"}, status)))
     write(tmp_path, {"s/a.avsc": record("A")})
-    with http.server.HTTPServer(("127.0.0.1", 0), Registry) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        try:
-            text = said(registrar("push", "s", "--url", f"http://127.0.0.1:{server.server_port}"))
-        finally:
-            server.shutdown()
+    text = said(registrar("push", "s", "--url", other.url))
     assert "wrote A: version 1, id 7" in text and ("cannot be checked before writing" in text) == warns
 
 
@@ -206,8 +191,8 @@ def test_a_bad_configuration_is_refused(registrar, tmp_path, text, error):
 def test_init_finds_the_roots_and_parts_files_of_one_subject(online, tmp_path):
     write(tmp_path, {**SHOP, "avro/old/Bill.avsc": record("shop.Bill"), "package.json": {"type": "module"}})
     said(online("init"))
-    assert 'roots = ["avro","json","proto"]' in (tmp_path / "registrar.toml").read_text()
-    assert {"avro/old/Bill.avsc", "acme/orders/v1/order.proto", "visit.json"} < set(actions(online("push", "--output=json")))
+    assert '# roots = ["avro","json","proto"]' in (tmp_path / "registrar.toml").read_text()
+    assert {"avro/old/Bill.avsc", "acme/orders/v1/order.proto", "json/visit.json"} < set(actions(online("push", "--output=json")))
     assert "exists" in said(online("init"), 1)
 
 
@@ -373,17 +358,6 @@ def test_apply_points_to_push_for_plain_files(online, tmp_path, file):
     assert "registrar push" in said(online("apply", "d"), 1)
 
 
-def test_get_takes_a_reference_without_a_version(registrar):
-    class Answer(http.server.BaseHTTPRequestHandler):
-        def do_GET(self):
-            self.send_response(200)
-            self.end_headers()
-            references = [{"name": "A", "subject": "a", "version": None}]
-            self.wfile.write(json.dumps({"subject": "s", "version": 1, "id": 1, "schema": '"A"', "references": references}).encode())
-
-    with http.server.HTTPServer(("127.0.0.1", 0), Answer) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        try:
-            assert said(registrar("get", "s", "--url", f"http://127.0.0.1:{server.server_port}")) == '"A"\n'
-        finally:
-            server.shutdown()
+def test_get_takes_a_reference_without_a_version(registrar, stub):
+    version = {"subject": "s", "version": 1, "id": 1, "schema": '"A"', "references": [{"name": "A", "subject": "a", "version": None}]}
+    assert said(registrar("get", "s", "--url", stub(lambda _: Response(version)).url)) == '"A"\n'

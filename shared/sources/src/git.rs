@@ -2,7 +2,7 @@
 
 use registrar_client::{Exit, Failure};
 use std::cell::RefCell;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::rc::Rc;
@@ -11,12 +11,16 @@ pub(crate) struct Repository {
     pub(crate) top: PathBuf,
     /// Contents by object id. Most files are the same in most revisions.
     contents: RefCell<HashMap<String, Rc<[u8]>>>,
+    /// The submodules that lack the commit which a listed revision has for them.
+    unfetched: RefCell<BTreeSet<PathBuf>>,
 }
 
 pub(crate) struct Blob {
     pub(crate) id: String,
     pub(crate) size: u64,
     pub(crate) is_link: bool,
+    /// The top of the repository or submodule that has it.
+    home: Rc<Path>,
 }
 
 impl Repository {
@@ -24,7 +28,7 @@ impl Repository {
     pub(crate) fn around(path: &Path) -> Result<Self, Failure> {
         let folder = path.ancestors().find(|folder| folder.is_dir()).unwrap_or(path);
         let top = git(folder, &["rev-parse", "--show-toplevel"])?;
-        Ok(Self { top: top.trim_end_matches('\n').into(), contents: RefCell::default() })
+        Ok(Self { top: top.trim_end_matches('\n').into(), contents: RefCell::default(), unfetched: RefCell::default() })
     }
 
     /// Returns the merge base for `A...B`, and any other revision as it is.
@@ -43,25 +47,56 @@ impl Repository {
             && git(&self.top, &["symbolic-ref", "--quiet", "HEAD"]).is_ok()
     }
 
-    /// Returns each file by its absolute path. Before the first commit, `HEAD` has none.
+    /// Returns each file by its absolute path, also those of submodules that are checked out. Before the first commit, `HEAD` has none.
     pub(crate) fn files(&self, revision: &str) -> Result<BTreeMap<PathBuf, Blob>, Failure> {
         if self.is_unborn(revision) {
             return Ok(BTreeMap::new());
         }
-        let listing = git(&self.top, &["ls-tree", "-r", "-l", "-z", "--end-of-options", &self.resolve(revision)?])?;
-        let file = |line: &str| {
-            let (head, path) = line.split_once('\t')?;
-            let [mode, "blob", id, size] = head.split_whitespace().collect::<Vec<_>>()[..] else { return None };
-            Some((self.top.join(path), Blob { id: id.to_owned(), size: size.parse().ok()?, is_link: mode == "120000" }))
+        self.files_of(&Rc::from(self.top.as_path()), &self.resolve(revision)?)
+    }
+
+    fn files_of(&self, home: &Rc<Path>, commit: &str) -> Result<BTreeMap<PathBuf, Blob>, Failure> {
+        let mut files = BTreeMap::new();
+        for line in output(home, &["ls-tree", "-r", "-l", "-z", "--end-of-options", commit])?.split(|&byte| byte == 0) {
+            let Some(tab) = line.iter().position(|&byte| byte == b'\t') else { continue };
+            let (head, path) = (String::from_utf8_lossy(&line[..tab]), home.join(path_of(&line[tab + 1..])));
+            match head.split_whitespace().collect::<Vec<_>>()[..] {
+                [mode, "blob", id, size] => {
+                    let size = size.parse().map_err(|_| format!("git lacks {} of {commit}", path.display()))?;
+                    files.insert(
+                        path,
+                        Blob { id: id.to_owned(), size, is_link: mode == "120000", home: Rc::clone(home) },
+                    );
+                }
+                // Many submodules have no schemas, so a missing commit is an error only in `check_fetched`.
+                [_, "commit", id, _] if path.join(".git").exists() => {
+                    match self.files_of(&Rc::from(path.as_path()), id) {
+                        Ok(inner) => files.extend(inner),
+                        Err(_) => drop(self.unfetched.borrow_mut().insert(path)),
+                    }
+                }
+                _ => {}
+            }
+        }
+        Ok(files)
+    }
+
+    /// Refuses a file of a submodule that could not be listed, which would pass as new.
+    pub(crate) fn check_fetched(&self, file: &Path) -> Result<(), Failure> {
+        let Some(folder) = self.unfetched.borrow().iter().find(|folder| file.starts_with(folder)).cloned() else {
+            return Ok(());
         };
-        Ok(listing.split('\0').filter_map(file).collect())
+        Err(Exit::Usage.because(format!(
+            "the submodule {} lacks the commit with the earlier versions; fetch its history, or leave it out with --exclude",
+            folder.display()
+        )))
     }
 
     pub(crate) fn content(&self, blob: &Blob) -> Result<Rc<[u8]>, Failure> {
         if let Some(content) = self.contents.borrow().get(&blob.id) {
             return Ok(Rc::clone(content));
         }
-        let content = Rc::from(output(&self.top, &["cat-file", "blob", &blob.id])?);
+        let content = Rc::from(output(&blob.home, &["cat-file", "blob", &blob.id])?);
         self.contents.borrow_mut().insert(blob.id.clone(), Rc::clone(&content));
         Ok(content)
     }
@@ -103,6 +138,15 @@ pub(crate) fn tracked(folder: &Path) -> Vec<PathBuf> {
 pub(crate) fn object_id(file: &Path) -> Result<String, Failure> {
     let folder = file.parent().unwrap_or(file);
     Ok(git(folder, &["hash-object", "--", &file.to_string_lossy()])?.trim().to_owned())
+}
+
+/// On Unix the name of a file need not be UTF-8.
+fn path_of(bytes: &[u8]) -> PathBuf {
+    #[cfg(unix)]
+    let name = <std::ffi::OsStr as std::os::unix::ffi::OsStrExt>::from_bytes(bytes);
+    #[cfg(not(unix))]
+    let name = String::from_utf8_lossy(bytes).into_owned();
+    PathBuf::from(name)
 }
 
 fn git(folder: &Path, arguments: &[&str]) -> Result<String, Failure> {

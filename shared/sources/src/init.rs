@@ -1,8 +1,10 @@
 //! A first `registrar.toml`, from the files of a folder.
 
+use crate::layout::number_of;
+use crate::project::{PROJECT_FILE, Project};
 use crate::push::graph::Unit;
 use crate::push::read_tree;
-use crate::search::Search;
+use crate::search::{Key, Search};
 use crate::subjects::path_below;
 use crate::tree::real_path;
 use glob::Pattern;
@@ -12,8 +14,18 @@ use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+const WITH_ROOTS: &str =
+    "# `registrar push` and `registrar check` read these folders. Paths of subjects begin at them.\n";
+
+const WITHOUT_ROOTS: &str = "\
+# Without roots, the path in a subject begins at the folder that a command is given, or else at the folder of this file.
+# Setting `roots` or `include` can rename subjects, so compare the plans of `registrar push --dry-run` before and after.
+";
+
+/// The label and the subjects of each schema.
+type Subjects = BTreeMap<Key, (String, Vec<String>)>;
+
 const HINTS: &str = r#"
-# include = ["third_party"]
 # exclude = ["drafts"]
 # context = "shop"
 # level = "BACKWARD"
@@ -27,33 +39,101 @@ const HINTS: &str = r#"
 # level = "FULL_TRANSITIVE"
 "#;
 
-/// Returns the text of a configuration for `folder`, and the count of the schemas that it covers.
+/// Returns the text of a configuration for `folder`, and the count of the schemas that it covers. The files may have been pushed
+/// already, so it keeps the subjects that `registrar push FOLDER` gives them, and `note` takes a line for each that must change.
 pub fn first_project_file(folder: &Path, note: fn(&str)) -> Result<(String, usize), Failure> {
-    let (top, units) = (real_path(folder)?, read_tree(&Search::default(), &[folder.to_owned()], note)?.units);
+    let (top, paths) = (real_path(folder)?, [folder.to_owned()]);
+    let units = read_tree(&Search::default(), &paths, note)?.units;
     let (inside, outside): (Vec<_>, Vec<_>) = units.iter().partition(|unit| unit.schema.own.path().starts_with(&top));
+    let rest = HINTS.to_owned() + &rules_for_shared_subjects(&inside, &top);
+    let [pinned, open] = heads(&inside, &outside, &top).map(|head| head + &rest);
+    let project_of = |text: &str| Project::of_text(&folder.join(PROJECT_FILE), text.to_owned(), None);
+    let after = subjects_by(project_of(&open)?, &paths)?;
+    // Such a file has another subject if a folder between was pushed, and only a configuration without roots keeps both.
+    let nested = inside.iter().find(|unit| {
+        let file = unit.schema.own.path();
+        file.parent() != Some(top.as_path()) && unit.subjects[0] == path_below(file, &top)
+    });
+    let with_roots = project_of(&pinned).and_then(|project| {
+        let roots = project.default_paths();
+        subjects_by(project, &roots)
+    });
+    let keeps_all = |with_roots: Subjects| with_roots.iter().map(without_label).eq(after.iter().map(without_label));
+    let text = if nested.is_none() && with_roots.is_ok_and(keeps_all) { pinned } else { open };
+    if let Some(unit) = nested {
+        let subject = &unit.subjects[0];
+        note(&format!(
+            "paths in subjects begin at this folder, as in {subject}; set `roots` if you have pushed from another"
+        ));
+    }
+    if let Some(unit) = inside.iter().find(|unit| number_of(unit.schema.own.path()).is_some()) {
+        let label = &unit.schema.own.label;
+        note(&format!(
+            "warning: with a {PROJECT_FILE}, `check` takes {label} for a version only beside a subject.json"
+        ));
+    }
+    let outer = Project::find(None, folder, None)?;
+    let before = match outer.file().filter(|file| file.parent() != Some(top.as_path())) {
+        Some(file) => {
+            note(&format!("warning: {} will no longer apply to {}", file.display(), folder.display()));
+            subjects_by(outer, &paths)?
+        }
+        None => subjects_of(&units),
+    };
+    note_changes(&before, &after, note);
+    Ok((text, inside.len()))
+}
+
+fn subjects_of(units: &[Unit]) -> Subjects {
+    units
+        .iter()
+        .map(|unit| (unit.schema.own.identity(), (unit.schema.own.label.clone(), unit.subjects.clone())))
+        .collect()
+}
+
+fn subjects_by(project: Project, paths: &[PathBuf]) -> Result<Subjects, Failure> {
+    Ok(subjects_of(&read_tree(&Search { project, ..Search::default() }, paths, |_| ())?.units))
+}
+
+fn without_label<'a>((key, (_, subjects)): (&'a Key, &'a (String, Vec<String>))) -> (&'a Key, &'a [String]) {
+    (key, subjects)
+}
+
+fn note_changes(before: &Subjects, after: &Subjects, note: fn(&str)) {
+    for (key, (label, old)) in before {
+        if let Some((_, new)) = after.get(key).filter(|(_, new)| new != old) {
+            note(&format!("warning: the subject of {label} changes from {} to {}", old.join(", "), new.join(", ")));
+        }
+    }
+}
+
+/// Returns the lines with `roots` and `include`, and the same as comments.
+fn heads(inside: &[&Unit], outside: &[&Unit], top: &Path) -> [String; 2] {
     let relative = |path: &PathBuf| {
         let shared = top.ancestors().enumerate().find(|(_, above)| path.starts_with(above));
-        let (up, shared) = shared.unwrap_or((0, top.as_path()));
+        let (up, shared) = shared.unwrap_or((0, top));
         Some("../".repeat(up) + &path_below(path, shared))
             .filter(|text| !text.is_empty())
             .unwrap_or_else(|| ".".to_owned())
     };
     let (roots, above): (BTreeSet<_>, BTreeSet<_>) =
-        roots_of(&inside).into_iter().partition(|root| root.starts_with(&top));
-    let mut text =
-        "# `registrar push` and `registrar check` read these folders. Paths of subjects begin at them.\n".to_owned();
-    if above.is_empty() {
-        text.extend(["roots = ", &json!(roots.iter().map(relative).collect::<Vec<_>>()).to_string(), "\n"]);
-    } else {
-        text += "# roots = [\".\"]\n";
-    }
+        roots_of(inside).into_iter().partition(|root| root.starts_with(top));
     let include: BTreeSet<_> = outside.iter().map(|unit| &unit.root).chain(&above).map(relative).collect();
-    let hints = if include.is_empty() {
-        HINTS.to_owned()
+    let roots = if above.is_empty() {
+        format!("roots = {}", json!(roots.iter().map(relative).collect::<Vec<_>>()))
     } else {
-        HINTS.replace("# include = [\"third_party\"]", &format!("include = {}", json!(include)))
+        "# roots = [\".\"]".to_owned()
     };
-    Ok((text + &hints + &rules_for_shared_subjects(&inside, &top), inside.len()))
+    let include = if include.is_empty() {
+        "# include = [\"third_party\"]".to_owned()
+    } else {
+        format!("include = {}", json!(include))
+    };
+    let comment = |line: &str| format!("# {}", line.trim_start_matches("# "));
+    [
+        format!("{WITH_ROOTS}{roots}\n\n{include}"),
+        format!("{WITHOUT_ROOTS}{}\n\n{}", comment(&roots), comment(&include)),
+    ]
 }
 
 /// Returns the import roots of Protobuf, and for each other language the folder that has all its files.

@@ -85,6 +85,12 @@ pub struct Project {
     /// Whether the user has named the file, so that it holds for all paths.
     is_named: bool,
     section: Section,
+    /// The absolute path of the file.
+    file: Option<PathBuf>,
+    text: String,
+    environment: Option<String>,
+    /// The exclusions of the command line.
+    excluded: Vec<Glob>,
 }
 
 /// What the configuration says about one schema.
@@ -179,6 +185,15 @@ impl SubjectRule {
 }
 
 impl Section {
+    fn parse(text: &str) -> Result<Self, String> {
+        let section: Self = toml::from_str(text).map_err(|error| {
+            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+            format!("line {}: {}", before.matches('\n').count() + 1, error.message())
+        })?;
+        section.environments.values().chain([&section]).try_for_each(Self::check)?;
+        Ok(section)
+    }
+
     /// An environment replaces single values, adds to lists and tables, and has the first say about subjects.
     fn overlaid(mut self, over: Self) -> Self {
         self.include.extend(over.include);
@@ -260,14 +275,14 @@ impl Project {
     }
 
     fn read(file: &Path, environment: Option<&str>) -> Result<Self, Failure> {
-        let refused = |why: String| Exit::Usage.because(format!("{}: {why}", file.display()));
         let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
-        let text = text.map_err(|error| unreadable(file, &error))?;
-        let mut section: Section = toml::from_str(&text).map_err(|error| {
-            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-            refused(format!("line {}: {}", before.matches('\n').count() + 1, error.message()))
-        })?;
-        section.environments.values().chain([&section]).try_for_each(Section::check).map_err(refused)?;
+        Self::of_text(file, text.map_err(|error| unreadable(file, &error))?, environment)
+    }
+
+    /// Returns the configuration that `file` would be with this text.
+    pub(crate) fn of_text(file: &Path, text: String, environment: Option<&str>) -> Result<Self, Failure> {
+        let refused = |why: String| Exit::Usage.because(format!("{}: {why}", file.display()));
+        let mut section = Section::parse(&text).map_err(refused)?;
         if let Some(name) = environment {
             let known = section.environments.keys().cloned().collect::<Vec<_>>().join(", ");
             let over = section.environments.remove(name);
@@ -282,7 +297,38 @@ impl Project {
                 return Err(refused(format!("{} is not a folder", path.display())));
             }
         }
-        Ok(Self { folder: Some(folder), is_named: false, section })
+        let (file, environment) = (file.file_name().map(|name| folder.join(name)), environment.map(str::to_owned));
+        Ok(Self { folder: Some(folder), section, file, text, environment, ..Self::default() })
+    }
+
+    /// Returns the configuration that a revision has in the place of this one. Its folders and the environment need not exist.
+    pub(crate) fn as_in(&self, revision: &FileTree<'_>) -> Result<Self, Failure> {
+        let excluded = self.excluded.clone();
+        let Some(file) = self.file.as_ref().filter(|file| revision.has(file)) else {
+            return Ok(Self { excluded, ..Self::default() });
+        };
+        let text = if revision.is_from_git(file) {
+            revision.read(file).map_err(|error| unreadable(file, &error))?.into_text()
+        } else {
+            self.text.clone()
+        };
+        let mut section = Section::parse(&text).map_err(|why| format!("{}: {why}", file.display()))?;
+        if let Some(over) = self.environment.as_ref().and_then(|name| section.environments.remove(name)) {
+            section = section.overlaid(over);
+        }
+        let folder = file.parent().unwrap_or(file);
+        for path in section.roots.iter_mut().chain(&mut section.include) {
+            *path = revision.real_path(&folder.join(&*path))?;
+        }
+        Ok(Self { folder: self.folder.clone(), section, text, excluded, ..Self::default() })
+    }
+
+    pub(crate) fn has_text_of(&self, other: &Self) -> bool {
+        self.text == other.text
+    }
+
+    pub(crate) fn file(&self) -> Option<&Path> {
+        self.file.as_deref()
     }
 
     /// Refuses a path with files that have another `registrar.toml`, whose subjects and levels would be passed over.
@@ -304,7 +350,7 @@ impl Project {
 
     /// Adds the exclusions of the command line.
     pub fn exclude(&mut self, globs: &[Glob]) {
-        self.section.exclude.extend_from_slice(globs);
+        self.excluded.extend_from_slice(globs);
     }
 
     /// Returns what a command reads if it is given no path.
@@ -355,7 +401,7 @@ impl Project {
     }
 
     pub(crate) fn excludes(&self, file: &Path, root: &Path) -> bool {
-        self.section.exclude.iter().any(|glob| self.matches(glob, file, root))
+        self.section.exclude.iter().chain(&self.excluded).any(|glob| self.matches(glob, file, root))
     }
 
     fn rule(&self, file: &Path, root: &Path) -> Option<&SubjectRule> {

@@ -234,7 +234,8 @@ impl<'a> Pull<'a> {
     /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
     pub fn write(mut self, folder: &Path, replaces: bool) -> Result<Vec<Pulled>, Failure> {
         for (path, pulled) in std::mem::take(&mut self.tops) {
-            if !self.files.values().any(|other| other.text == pulled.text && other.text.contains("message ")) {
+            let defines = ["message ", "enum ", "service ", "extend "].iter().any(|word| pulled.text.contains(word));
+            if !(defines && self.files.values().any(|other| other.text == pulled.text)) {
                 self.keep(path, pulled)?;
             }
         }

@@ -70,8 +70,17 @@ pub(crate) struct Listing<'a> {
 impl SchemaSet {
     /// Returns a set of one schema.
     pub fn of(schema: LinkedSchema) -> Self {
-        let entry = Entry { schema, subjects: Vec::new(), level: None, version: None, is_beside: false };
-        Self { entries: [(Key::default(), entry)].into(), ..Self::default() }
+        Self { entries: [(Key::default(), Entry::of(schema))].into(), ..Self::default() }
+    }
+
+    /// Returns the key that a schema has, or would have, in a set that [`Self::absorb`] has made.
+    pub(crate) fn key_of(&self, schema: &LinkedSchema) -> Key {
+        let (identity, alone) = (schema.own.identity(), (schema.own.path().to_owned(), None));
+        if self.entries.get(&alone).is_some_and(|entry| entry.schema.own.identity() == identity) {
+            alone
+        } else {
+            identity
+        }
     }
 
     /// Returns the schemas by their keys.
@@ -136,6 +145,12 @@ impl SchemaSet {
             lines.push(format!("skipped files that contain no schema: {}{more}", named.join(", ")));
         }
         lines
+    }
+}
+
+impl Entry {
+    pub(crate) fn of(schema: LinkedSchema) -> Self {
+        Self { schema, subjects: Vec::new(), level: None, version: None, is_beside: false }
     }
 }
 
@@ -227,7 +242,7 @@ impl Search {
             // These files are not asked for, so one that cannot be read or linked must not fail the command by itself.
             for own in reader.read(&file, Reason::Found).unwrap_or_default() {
                 let schema = reader.link(Rc::clone(&own)).unwrap_or(LinkedSchema { own, references: Vec::new() });
-                let entry = Entry { schema, subjects: Vec::new(), level: None, version: None, is_beside: true };
+                let entry = Entry { is_beside: true, ..Entry::of(schema) };
                 set.entries.entry(entry.schema.own.identity()).or_insert(entry);
             }
         }
@@ -235,7 +250,7 @@ impl Search {
     }
 
     /// A folder with one of the `asked` paths never comes from the disk, since a file would then be its own earlier version.
-    fn tree_at<'a>(
+    pub(crate) fn tree_at<'a>(
         &self,
         repository: &'a Repository,
         revision: &str,
@@ -273,7 +288,7 @@ impl Search {
         path: &Path,
     ) -> Result<Listing<'a>, Failure> {
         let (path, member) = split_member(path);
-        let real = real_path(path)?;
+        let real = tree.real_path(path)?;
         let is_folder = if matches!(tree, FileTree::Disk) { path.is_dir() } else { !tree.has(&real) };
         if is_folder {
             return self.list_folder(self.reader(tree, origin, path, &real)?, &real);

@@ -18,7 +18,7 @@ pub(crate) enum FileTree<'a> {
     Git {
         repository: &'a Repository,
         blobs: BTreeMap<PathBuf, Blob>,
-        /// The included folders that the revision lacks, such as submodules and downloads. They are read from the disk too.
+        /// The included folders that the revision lacks, such as downloads. They are read from the disk too.
         untracked: Vec<PathBuf>,
     },
 }
@@ -38,8 +38,25 @@ impl FileTree<'_> {
         }
     }
 
+    pub(crate) fn is_from_git(&self, path: &Path) -> bool {
+        self.revision_of(path).is_some()
+    }
+
     pub(crate) fn has(&self, path: &Path) -> bool {
-        self.revision_of(path).map_or_else(|| path.is_file(), |(_, blobs)| blobs.contains_key(path))
+        let Some((repository, blobs)) = self.revision_of(path) else { return path.is_file() };
+        blobs.contains_key(path) || behind_links(repository, blobs, path).is_some_and(|real| blobs.contains_key(&real))
+    }
+
+    /// As [`real_path`], but by the links of the revision, which may have led elsewhere than those on the disk.
+    pub(crate) fn real_path(&self, path: &Path) -> Result<PathBuf, Failure> {
+        let Self::Git { repository, blobs, .. } = self else { return real_path(path) };
+        let absolute = std::path::absolute(path).map_err(|error| unreadable(path, &error))?;
+        let is_top = |above: &&Path| above.canonicalize().is_ok_and(|real| real == repository.top);
+        let below = absolute.ancestors().filter(is_top).last().and_then(|top| absolute.strip_prefix(top).ok());
+        let real = below.and_then(|below| behind_links(repository, blobs, &without_dots(&repository.top.join(below))));
+        let exists =
+            |real: &PathBuf| blobs.range(real.clone()..).next().is_some_and(|(file, _)| file.starts_with(real));
+        real.filter(exists).map_or_else(|| real_path(path), Ok)
     }
 
     /// Reads a file that a checkout names, maybe by a link or an import. It must be a schema file: the errors of a parser quote the
@@ -51,25 +68,19 @@ impl FileTree<'_> {
                 .ok_or_else(|| io::Error::other(format!("{} is not an {EXTENSIONS} file", real.display())))?;
             return read_any(&real);
         };
-        let mut path = path.to_owned();
-        for _ in 0..MAX_LINKS {
-            let blob = blobs.get(&path).ok_or(io::ErrorKind::NotFound)?;
-            if blob.size > MAX_FILE_BYTES {
-                return Err(io::Error::new(
-                    io::ErrorKind::FileTooLarge,
-                    format!("it has more than {MAX_FILE_BYTES} bytes"),
-                ));
-            }
-            let bytes = repository.content(blob).map_err(|failure| io::Error::other(failure.message))?;
-            if !blob.is_link {
-                return match bytes.strip_prefix(container::MAGIC) {
-                    Some(header) => container::schema(header).map(Content::Header),
-                    None => registrar_text::decode(&bytes, Syntax::comments(Syntax::of(&path))).map(Content::Text),
-                };
-            }
-            path = without_dots(&path.with_file_name(&*String::from_utf8_lossy(&bytes)));
+        let path = behind_links(repository, blobs, path).ok_or(io::ErrorKind::NotFound)?;
+        let blob = blobs.get(&path).ok_or(io::ErrorKind::NotFound)?;
+        if blob.size > MAX_FILE_BYTES {
+            return Err(io::Error::new(
+                io::ErrorKind::FileTooLarge,
+                format!("it has more than {MAX_FILE_BYTES} bytes"),
+            ));
         }
-        Err(io::ErrorKind::NotFound.into())
+        let bytes = repository.content(blob).map_err(|failure| io::Error::other(failure.message))?;
+        match bytes.strip_prefix(container::MAGIC) {
+            Some(header) => container::schema(header).map(Content::Header),
+            None => registrar_text::decode(&bytes, Syntax::comments(Syntax::of(&path))).map(Content::Text),
+        }
     }
 
     /// Returns a text that differs between two files if their contents do.
@@ -120,6 +131,18 @@ impl Content {
         let (Self::Text(text) | Self::Header(text)) = self;
         text
     }
+}
+
+/// Follows the links to files and folders that a revision has. Returns `None` for a circle of links.
+fn behind_links(repository: &Repository, blobs: &BTreeMap<PathBuf, Blob>, path: &Path) -> Option<PathBuf> {
+    let mut path = path.to_owned();
+    for _ in 0..MAX_LINKS {
+        let link = path.ancestors().find_map(|above| Some((above, blobs.get(above).filter(|blob| blob.is_link)?)));
+        let Some((link, blob)) = link else { return Some(path) };
+        let target = link.with_file_name(&*String::from_utf8_lossy(&repository.content(blob).ok()?));
+        path = without_dots(&target.join(path.strip_prefix(link).ok()?));
+    }
+    None
 }
 
 /// Reads a file that the user names, whatever its extension is.

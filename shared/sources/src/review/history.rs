@@ -1,7 +1,8 @@
 //! New schemas with their earlier versions.
 
-use super::pairing::pair;
+use super::pairing::{FormerKeys, pair};
 use super::report::{Finding, SchemaReport};
+use super::succession::{Change, Succession, successions};
 use crate::git::Repository;
 use crate::search::{Entry, Key, SchemaSet, Search};
 use crate::text::LinkedSchema;
@@ -27,6 +28,9 @@ pub struct History {
 pub struct Comparison {
     new: SchemaSet,
     histories: BTreeMap<Key, History>,
+    former: FormerKeys,
+    /// The level that overrules the configured ones.
+    level: Option<Level>,
     /// Whether all earlier versions count at any level.
     is_deep: bool,
     has_earlier: bool,
@@ -71,7 +75,16 @@ impl Comparison {
         let alone =
             |entry: &Entry| History { level: level.or(entry.level), ..History::new(entry.schema.clone(), Vec::new()) };
         let histories = new.asked().map(|(key, entry)| (key.clone(), alone(entry))).collect();
-        Self { new, histories, is_deep, has_earlier: false, unchecked: Vec::new(), note }
+        Self {
+            new,
+            histories,
+            former: FormerKeys::new(),
+            level,
+            is_deep,
+            has_earlier: false,
+            unchecked: Vec::new(),
+            note,
+        }
     }
 
     /// Adds a set that the user names.
@@ -92,33 +105,108 @@ impl Comparison {
             return Err(format!("{} is outside the repository {}", path.display(), repository.top.display()).into());
         }
         let mut old = search.all_at(&repository, revision, paths)?;
-        if self.histories.keys().any(|key| !old.entries.contains_key(key)) {
+        let change = self.change_from(&old);
+        if change == Change::NewFiles {
             search.add_vanished(&repository, revision, &mut old)?;
+        }
+        match successions(search, (&repository, revision), paths, change) {
+            Ok(all) => all.into_iter().for_each(|one| self.follow(one, &mut old)),
+            // The revision cannot be repaired, and could not be pushed.
+            Err(why) => (self.note)(&format!("warning: files are not paired by the subjects of {revision}: {why}")),
         }
         self.add(&old);
         for history in self.histories.values_mut() {
             history.is_unchanged = history.earlier.len() == 1 && history.earlier[0].has_texts_of(&history.new);
         }
-        if self.is_deep || self.histories.values().any(History::is_transitive) {
-            // The history of a moved file goes on at its old place.
-            let moved = self.histories.values().flat_map(|history| &history.earlier).map(|old| old.own.path());
-            let moved: BTreeSet<_> = moved.filter(|file| !real.iter().any(|path| file.starts_with(path))).collect();
-            let paths: Vec<_> = moved.into_iter().map(PathBuf::from).chain(paths.iter().cloned()).collect();
+        // The history of a moved file goes on at its old place.
+        let moved = self.histories.values().flat_map(|history| &history.earlier).map(|old| old.own.path());
+        let moved: BTreeSet<_> = moved.filter(|file| !real.iter().any(|path| file.starts_with(path))).collect();
+        let paths: Vec<_> = moved.into_iter().map(PathBuf::from).chain(paths.iter().cloned()).collect();
+        let (is_deep, mut repaired) =
+            (self.is_deep || self.histories.values().any(History::is_transitive), self.repaired());
+        if is_deep || !repaired.is_empty() {
             for commit in repository.history(revision, &real)? {
-                self.add(&search.all_at(&repository, &commit, &paths)?);
+                let old = search.all_at(&repository, &commit, &paths)?;
+                repaired.retain(|key| !self.take_valid(key, &old));
+                if is_deep {
+                    self.add(&old);
+                } else if repaired.is_empty() {
+                    break;
+                }
             }
         }
-        // An old commit cannot be repaired, and no registry has accepted its invalid schema.
-        let warn = |failure: &Failure| (self.note)(&format!("warning: left out: {failure}"));
-        for history in self.histories.values_mut().filter(|one| self.is_deep || one.is_transitive()) {
-            history.earlier.retain(|old| old.parsed().inspect_err(warn).is_ok());
+        self.leave_out_invalid();
+        self.histories.values().try_for_each(|history| repository.check_fetched(history.new.own.path()))
+    }
+
+    fn change_from(&self, old: &SchemaSet) -> Change {
+        let is_edited = |(key, entry): (&Key, &Entry)| !old.entries[key].schema.has_texts_of(&entry.schema);
+        if self.new.asked().any(|(key, _)| !old.entries.contains_key(key)) {
+            Change::NewFiles
+        } else if self.new.asked().any(is_edited) {
+            Change::Texts
+        } else {
+            Change::Nothing
         }
-        Ok(())
+    }
+
+    /// Pairs a schema with the one that had its subject. An import from outside the paths is pushed too, so it is checked if it
+    /// has changed, but it is not linted.
+    fn follow(&mut self, Succession { new, old: before, level }: Succession, old: &mut SchemaSet) {
+        let (key, old_key) = (self.new.key_of(&new), old.key_of(&before));
+        if !self.new.entries.contains_key(&key) {
+            if self.is_deep || new.own.text == before.own.text {
+                return;
+            }
+            let history = History { level: self.level.or(level), ..History::new(new.clone(), Vec::new()) };
+            self.histories.insert(key.clone(), history);
+            self.new.entries.insert(key.clone(), Entry::of(new));
+        }
+        old.entries.entry(old_key.clone()).or_insert(Entry { is_beside: true, ..Entry::of(before) });
+        if old_key != key {
+            self.former.entry(key).or_default().insert(old_key);
+        }
+    }
+
+    /// Returns the valid schemas whose only earlier version is invalid. A registry still has the version before that one.
+    fn repaired(&self) -> Vec<Key> {
+        let is_repaired = |one: &History| {
+            !(self.is_deep || one.is_transitive() || one.is_unchanged)
+                && one.earlier.len() == 1
+                && one.earlier[0].parsed().is_err()
+                && one.new.parsed().is_ok()
+        };
+        self.histories.iter().filter(|(_, one)| is_repaired(one)).map(|(key, _)| key.clone()).collect()
+    }
+
+    /// Adds the version of a schema that `old` has if it is valid, and returns whether it is.
+    fn take_valid(&mut self, key: &Key, old: &SchemaSet) -> bool {
+        let pairs = pair(&self.new, old, &self.former, false);
+        let mut versions = pairs.get(key).into_iter().flatten().map(|key| &old.entries[*key].schema);
+        let (Some(valid), Some(history)) = (versions.find(|one| one.parsed().is_ok()), self.histories.get_mut(key))
+        else {
+            return false;
+        };
+        history.add(valid);
+        true
+    }
+
+    /// An old commit cannot be repaired, and no registry has accepted its invalid schema. But if all versions of a schema with
+    /// imports are invalid, git may just lack the imports, so those versions stay and fail the command.
+    fn leave_out_invalid(&mut self) {
+        let warn = |failure: &Failure| (self.note)(&format!("warning: left out: {failure}"));
+        for history in self.histories.values_mut() {
+            let is_explained =
+                || history.new.references.is_empty() || history.earlier.iter().any(|old| old.parsed().is_ok());
+            if self.is_deep || history.is_transitive() || (!history.is_unchanged && is_explained()) {
+                history.earlier.retain(|old| old.parsed().inspect_err(warn).is_ok());
+            }
+        }
     }
 
     fn add(&mut self, old: &SchemaSet) {
         let is_nearest = !std::mem::replace(&mut self.has_earlier, true);
-        let pairs = pair(&self.new, old, is_nearest);
+        let pairs = pair(&self.new, old, &self.former, is_nearest);
         for (key, history) in &mut self.histories {
             let takes_all = self.is_deep || history.is_transitive();
             if !is_nearest && !takes_all && !history.earlier.is_empty() {
@@ -134,6 +222,11 @@ impl Comparison {
             }
         }
         if is_nearest {
+            for (key, old_key) in pairs.iter().flat_map(|(key, all)| all.iter().map(move |old_key| (*key, *old_key))) {
+                if key != old_key {
+                    self.former.entry(key.clone()).or_default().insert(old_key.clone());
+                }
+            }
             let paired: BTreeSet<_> = pairs.into_values().flatten().collect();
             let lost: Vec<_> = old.asked().filter(|(key, _)| !paired.contains(key)).collect();
             self.report_omissions(old, &lost);

@@ -6,6 +6,7 @@ mod pairing;
 mod refusals;
 mod report;
 mod subject;
+mod succession;
 mod verdict;
 
 pub use history::{Comparison, History};

@@ -11,14 +11,22 @@ type Marks = BTreeSet<String>;
 /// The keys of the earlier schemas, by the key of the new one.
 pub(super) type Pairs<'a> = BTreeMap<&'a Key, Vec<&'a Key>>;
 
-/// Pairs by configured subject, by path, by the names of types, and with `guesses` by similar fields or keywords, or the title.
-pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, guesses: bool) -> Pairs<'a> {
+/// The other keys that schemas are known to have had, by their new keys.
+pub(super) type FormerKeys = BTreeMap<Key, BTreeSet<Key>>;
+
+/// Pairs by configured subject, by former key, by path, by the names of types, and with `guesses` by similar fields or keywords, or the title.
+pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKeys, guesses: bool) -> Pairs<'a> {
     let mut pairs = Pairs::new();
     for (key, entry) in new.asked() {
         let shares = |other: &Entry| other.subjects.iter().any(|subject| entry.subjects.contains(subject));
         let mut found: Vec<_> = old.entries.iter().filter(|(_, other)| shares(other)).map(|(key, _)| key).collect();
         let here = old.entries.get_key_value(key).filter(|(_, other)| !has_traded_places(entry, other, new, old));
-        found.extend(here.map(|(key, _)| key).filter(|key| !found.contains(key)));
+        let elsewhere = former.get(key).into_iter().flatten().filter_map(|key| old.entries.get_key_value(key));
+        for (key, _) in elsewhere.chain(here) {
+            if !found.contains(&key) {
+                found.push(key);
+            }
+        }
         if !found.is_empty() {
             pairs.insert(key, found);
         }

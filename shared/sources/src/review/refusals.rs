@@ -18,7 +18,7 @@ pub fn refusals(
     histories: &[History],
     note: fn(&str),
 ) -> Result<Vec<SchemaReport>, Failure> {
-    let mut units = units_at(search, paths)?;
+    let mut units = units_at(search, &FileTree::Disk, "", paths)?;
     let histories: HashMap<_, _> = histories.iter().map(|one| (one.new.own.identity(), one)).collect();
     let differs = |unit: &Unit, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool| {
         let history = histories.get(&unit.schema.own.identity());
@@ -45,10 +45,15 @@ pub fn refusals(
 }
 
 /// The versions in the layout of `apply` are left out, since they share their subject on purpose.
-fn units_at(search: &Search, paths: &[PathBuf]) -> Result<Vec<Unit>, Failure> {
+pub(super) fn units_at(
+    search: &Search,
+    tree: &FileTree<'_>,
+    origin: &str,
+    paths: &[PathBuf],
+) -> Result<Vec<Unit>, Failure> {
     let (mut readers, mut all) = (Vec::new(), Vec::new());
     for path in paths {
-        let Listing { reader, layout, mut schemas, .. } = search.list(&FileTree::Disk, "", path)?;
+        let Listing { reader, layout, mut schemas, .. } = search.list(tree, origin, path)?;
         schemas.retain(|own| layout.version(own.path()).is_none());
         all.extend(schemas.into_iter().map(|own| (readers.len(), own)));
         readers.push(reader);
