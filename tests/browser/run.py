@@ -8,7 +8,6 @@ import functools
 import json
 import os
 import secrets
-import socket
 import sys
 import tempfile
 import time
@@ -22,6 +21,7 @@ from front.cloud import Cloud
 from front.deployment import deployed
 from serve.access.workplace import ANY, Certificate, checks, registrar, write
 from serve.paths import ROOT
+from serve.ports import reserved_port
 from serve.process import Serve, binary
 
 # Browsers at a time. One alone often waits for a frame or for the pause after typing.
@@ -95,8 +95,7 @@ def provider(driver, ui, secret, **place_of_secret):
 def issuer(driver):
     secret = secrets.token_hex(32)
     for way in "mouse", "keyboard", "scriptless":
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
+        port = reserved_port()
         # For a browser, `localhost` and the issuer's 127.0.0.1 are two sites. So the cookies must survive a return from another site.
         url, env = provider(driver, "http://localhost:%d/ui" % port, secret, clientSecretFile=write("client-secret", secret))
         with served(listen=("--listen", "127.0.0.1:%d" % port), env=env) as site:

@@ -12,6 +12,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve import process
 from serve.http_client import Http
 from serve.paths import SHARED
+from serve.ports import reserved_address
 
 FILES = ["cases.jsonl", "live.jsonl"]
 GENERATORS = {"avro": "AVRO", "proto": "PROTOBUF", "json": "JSON"}
@@ -44,7 +45,7 @@ def run(path):
     with tempfile.TemporaryDirectory() as work:
         state = Path(work) / "state.json"
         restart = "'%s' '%s' restart '%s'" % (sys.executable, process.__file__, state)
-        url = process.start_to_state(state, ["--data", str(Path(work) / "data")], "127.0.0.1:0")["url"]
+        url = process.start_to_state(state, ["--data", str(Path(work) / "data")], reserved_address())["url"]
         try:
             offered = set(Http(url).get("/schemas/types").json)
             chosen = [c["id"] for c in cases if types_posted(c) <= offered]

@@ -14,13 +14,13 @@ import os
 import re
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from serve.ports import reserved_address
 from serve.process import ROOT, binary
 
 BLOCK = re.compile(r"^```console\n(.*?)^```", re.S | re.M)
@@ -28,11 +28,6 @@ STEP = re.compile(r"^\$ (.*\n(?:>(?: .*)?\n)*)((?:(?!\$ ).*\n)*)", re.M)
 ADDRESS = re.compile(r"127\.0\.0\.1:[1-9]\d*")
 DEFAULT_ADDRESS = "127.0.0.1:8081"
 SECONDS = 300
-
-
-def free_addresses(shown):
-    with contextlib.ExitStack() as held:
-        return {one: "%s:%d" % held.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname() for one in shown}
 
 
 def readdressed(text, addresses):
@@ -48,7 +43,7 @@ def script_of(command):
 def play(commands, files=None):
     """Returns the output of each command, as a page shows it."""
     script = "".join(map(script_of, commands))
-    addresses = free_addresses({DEFAULT_ADDRESS, *ADDRESS.findall(script)})
+    addresses = {shown: reserved_address() for shown in {DEFAULT_ADDRESS, *ADDRESS.findall(script)}}
     with tempfile.TemporaryDirectory() as outer, tempfile.TemporaryFile("w+") as log:
         work = Path(outer, "work").resolve()
         work.mkdir()

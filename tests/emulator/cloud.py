@@ -27,17 +27,13 @@ import boto3
 from samcli.yamlhelper import yaml_dump, yaml_parse
 
 from serve.paths import ROOT
+from serve.ports import reserved_port
 from serve.process import binary, clean_env
 
 REGION = "eu-west-1"
 SAM_BUILD = ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "sam"
 SAM_CONFIG = tomllib.loads((ROOT / "samconfig.toml").read_text())
 SECONDS = 600
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
 
 
 def program(name):
@@ -131,7 +127,7 @@ class Cloud(Clone):
 
     def __init__(self, folder):
         super().__init__(folder)
-        self.port, self.log, self.numbers = free_port(), folder / "emulator.log", itertools.count()
+        self.port, self.log, self.numbers = reserved_port(), folder / "emulator.log", itertools.count()
         self.url = f"http://127.0.0.1:{self.port}"
         self.env |= {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": REGION, "AWS_DEFAULT_REGION": REGION,
                      "AWS_ENDPOINT_URL": self.url, "REGISTRAR_ENDPOINT": self.url}

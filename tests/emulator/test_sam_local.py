@@ -8,9 +8,10 @@ import pytest
 
 from deploy.routes import requests
 from emulator import clients
-from emulator.cloud import SAM_CONFIG, Clone, free_port, program, running
+from emulator.cloud import SAM_CONFIG, Clone, program, running
 from serve.http_client import Http
 from serve.paths import ROOT
+from serve.ports import reserved_port
 
 pytestmark = pytest.mark.long
 # A user's own settings, which must reach nothing.
@@ -30,7 +31,7 @@ def printed(log):
 @pytest.fixture(scope="module")
 def local(tmp_path_factory):
     """The URL and the key that the script prints."""
-    clone, port = Clone(tmp_path_factory.mktemp("local")), free_port()
+    clone, port = Clone(tmp_path_factory.mktemp("local")), reserved_port()
     clone.build("local")
     replace_command(clone, "sam", f'exec {shlex.join([sys.executable, str(ROOT / "tests/emulator/sam_without_containers.py")])} "$@"')
     command, log = [sys.executable, "infra/local/start.py", "--no-build", "--address", "127.0.0.1", "--port", str(port)], clone.folder / "log"
@@ -78,7 +79,7 @@ def test_a_name_without_a_slash_is_decoded_only_once(local):
 
 
 def test_watch_serves_the_local_table_on_loopback_with_every_name(tmp_path):
-    clone, port = Clone(tmp_path), free_port()
+    clone, port = Clone(tmp_path), reserved_port()
     # The real `cargo lambda watch` with the script's arguments, but with a function that is compiled already.
     runtime = (f"AWS_LAMBDA_RUNTIME_API=http://127.0.0.1:{port}/.rt/registrar-write AWS_LAMBDA_FUNCTION_NAME=registrar-write "
                "AWS_LAMBDA_FUNCTION_VERSION=1 AWS_LAMBDA_FUNCTION_MEMORY_SIZE=512 REGISTRAR_FRONTS=function-url")

@@ -7,6 +7,7 @@ import uuid
 import pytest
 
 from exporting import Registry, key_file, quoted, record, reference, until
+from serve.ports import reserved_address
 
 
 @pytest.fixture
@@ -139,7 +140,7 @@ def test_an_exporter_catches_up_after_its_cursor_is_gone_and_a_reset_fills_gaps(
 
 
 def test_a_silent_or_dead_destination_delays_no_other_and_is_tried_again(serve):
-    working, dead = Registry(serve().url), serve()
+    working, dead = Registry(serve().url), serve(listen=reserved_address())
     dead.kill()
     with socket.create_server(("127.0.0.1", 0)) as silent:
         silent_url = f"http://127.0.0.1:{silent.getsockname()[1]}"
@@ -286,7 +287,7 @@ def change_at_random(source, rng, subjects):
 @pytest.mark.parametrize(("seed", "changes"), [(1, 200), pytest.param(2, 2000, marks=pytest.mark.long)])
 def test_after_random_changes_pauses_and_kills_both_answer_alike(serve, tmp_path, seed, changes):
     rng, made = random.Random(seed), 0
-    theirs = serve("--data", tmp_path / "theirs")
+    theirs = serve("--data", tmp_path / "theirs", listen=reserved_address())
     env = {"REGISTRAR_EXPORTER_DESTINATIONS": theirs.url}
     ours = serve("--data", tmp_path / "ours", env=env)
     source, destination = Registry(ours.url), Registry(theirs.url)

@@ -1,17 +1,20 @@
 """The feed of changes and `registrar watch`: what they show to whom, and when a cursor ends."""
+import contextlib
 import json
 import os
 import re
+import select
 import signal
 import subprocess
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from released import archive, contents
 from serve.http_client import Http
 from serve.paths import ROOT
+from serve.ports import reserved_address
 from serve.process import NotReady, Serve, binary, clean_env
+from serve.raw_http import Wire, request
 
 ON = {"REGISTRAR_CHANGES": "true"}
 
@@ -144,17 +147,19 @@ def test_a_cursor_ends_when_a_restore_has_lost_a_change_before_it(serve, registr
 def test_a_held_request_ends_with_a_change_or_with_the_server(serve):
     server = serve(env=ON)
     wire = Http(server.url)
-    with ThreadPoolExecutor() as pool:
-        held = pool.submit(Http(server.url).get, f"/x/changes?wait=20&after={now(wire)}")
-        with pytest.raises(TimeoutError):
-            held.result(0.3)
-        register(wire, "a")
-        assert [change["subject"] for change in held.result().json["changes"]] == ["a"]
-        held = pool.submit(Http(server.url).get, f"/x/changes?wait=20&after={now(wire)}")
-        with pytest.raises(TimeoutError):
-            held.result(0.5)
-        assert server.stop() == 0
-        assert held.result().json["changes"] == []
+    host, _, port = server.address.rpartition(":")
+
+    def changes_after(act):
+        with contextlib.closing(Wire((host, int(port)))) as held:
+            # The response to the first request shows that the server has read the second, which is in the same packet.
+            held.send(request("GET", "/subjects") + request("GET", f"/x/changes?wait=20&after={now(wire)}"))
+            assert held.answer()[0] == 200
+            assert not held.rest and not select.select([held.socket], [], [], 0.3)[0]
+            act()
+            return [change["subject"] for change in json.loads(held.answer()[2])["changes"]]
+
+    assert changes_after(lambda: register(wire, "a")) == ["a"]
+    assert (changes_after(server.stop), server.process.returncode) == ([], 0)
 
 
 def test_the_switch_binds_a_process_that_started_before_it(serve, dynamodb):
@@ -207,7 +212,7 @@ def test_watch_resumes_from_its_file(serve, registrar, tmp_path):
 
 
 def test_watch_goes_on_after_a_restart_of_the_server(serve, tmp_path):
-    server = serve("--data", tmp_path / "data", env=ON)
+    server = serve("--data", tmp_path / "data", env=ON, listen=reserved_address())
     register(Http(server.url), "a")
     command = [os.path.abspath(binary()), "watch", "--url", server.url, "--from", "oldest", "--output", "json"]
     with subprocess.Popen(command, env=clean_env({"HOME": str(tmp_path)}), stdout=subprocess.PIPE, text=True) as watch:

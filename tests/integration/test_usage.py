@@ -101,6 +101,15 @@ def test_the_web_ui_and_the_commands_warn_of_recent_use_and_are_no_use_themselve
     assert users(registry, "idle") == {1: []}
 
 
+@pytest.fixture
+def within_one_day():
+    """Usage is counted in days of UTC, so a test that would begin in the last five minutes of one waits for the next."""
+    left = (DAY - time.time() * 1000 % DAY) / 1000
+    if left < 300:
+        time.sleep(left + 1)
+
+
+@pytest.mark.usefixtures("within_one_day")
 def test_unused_lists_what_nobody_has_fetched_and_nothing_refers_to(serve, registrar, dynamodb):
     name = f"t{uuid.uuid4().hex}"
     server = serve("--table", name, "--endpoint", dynamodb, "--create-table", env=ON)

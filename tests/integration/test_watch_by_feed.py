@@ -40,7 +40,9 @@ def test_a_watch_follows_with_and_without_a_feed(serve, tmp_path, has_feed):
             source.do("DELETE", "/subjects/gone?permanent=true")
             is_copied()
             until(lambda: target.ask("GET", "/config/user")[1] == {"compatibilityLevel": "FULL"})
-            assert [now == then for now, then in zip(reads_of_the_bystander(), before, strict=True)] == [has_feed] * 2
+            # Without a feed, the round that has copied these may still be reading.
+            until(lambda: [now == then for now, then in zip(reads_of_the_bystander(), before, strict=True)] == [has_feed] * 2,
+                  lambda: (before, reads_of_the_bystander()))
 
             # A change of more than a subject, and a gap in the feed, make it read everything.
             source.do("PUT", "/config", {"compatibility": "NONE"})

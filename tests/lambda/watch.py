@@ -20,6 +20,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 import boto3
 from samcli.yamlhelper import yaml_parse
 from serve.checks import Checks
+from serve.ports import reserved_port
 from serve.process import ROOT, Serve, binary, clean_env
 from serve.http_client import Http
 
@@ -32,11 +33,6 @@ ORDER_1 = '{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}
 ORDER_2 = '{"type":"record","name":"Order","fields":[{"name":"id","type":"long"},{"name":"note","type":"string","default":""}]}'
 ORDER_BAD = '{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}'
 checks = Checks()
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
 
 
 @contextlib.contextmanager
@@ -222,13 +218,13 @@ def serve_over_a_table(endpoint, dynamodb):
 
 def main():
     with tempfile.TemporaryDirectory() as work, contextlib.ExitStack() as stack:
-        port = free_port()
+        port = reserved_port()
         endpoint = "http://127.0.0.1:%d" % port
         moto = [sys.executable, "-m", "moto.server", "-H", "127.0.0.1", "-p", str(port)]
         stack.enter_context(background("moto", moto, port, work))
         dynamodb = create_table(endpoint)
         data_key, key = create_data_key(endpoint)
-        port = free_port()
+        port = reserved_port()
         command = ["cargo", "lambda", "watch", "--only-lambda-apis", "-A", "127.0.0.1", "-P", str(port)]
         stack.enter_context(background("cargo lambda watch", command, port, work, cwd=ROOT))
         read = start_function(stack, "registrar-read", "ReadFunction", port, endpoint, data_key, work)

@@ -2,7 +2,6 @@
 import json
 import re
 import shlex
-import socket
 import subprocess
 from pathlib import Path
 
@@ -20,6 +19,7 @@ from google.protobuf.json_format import MessageToDict
 from google.protobuf.message_factory import GetMessageClass
 from jvm import ANY_PORT, HERE, ROOT, Http, Serve, closed_registry, java
 
+from serve.ports import reserved_address
 from serve.process import binary
 
 SECONDS = 600
@@ -47,8 +47,7 @@ def output(*command, **options):
 @pytest.fixture(scope="module")
 def broker(tmp_path_factory):
     folder = tmp_path_factory.mktemp("kafka")
-    with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as other:
-        address, controller = (f"127.0.0.1:{held.getsockname()[1]}" for held in (one, other))
+    address, controller = reserved_address(), reserved_address()
     properties = folder / "server.properties"
     properties.write_text(PROPERTIES.format(broker=address, controller=controller, folder=folder))
     output(*java("broker", "kafka.tools.StorageTool", "format", "--cluster-id", "registrarTestCluster0A", "--config", properties))

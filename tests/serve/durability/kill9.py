@@ -23,6 +23,7 @@ from governed import Governed
 from owned import Owned, fits, record
 from serve.checks import Checks
 from serve.derived import wrong_counts, wrong_search
+from serve.ports import reserved_address
 from serve.process import Serve
 from serve.http_client import Http, segment
 from trail import Trail
@@ -221,7 +222,7 @@ def main():
     survey, acks, ready = Survey(clients), 0, []
     with tempfile.TemporaryDirectory() as work:
         data = os.path.join(work, "data")
-        server = Serve("--listen", "127.0.0.1:0", "--data", data)
+        server = Serve("--listen", reserved_address(), "--data", data)
         prepare(Http(server.url), checks)
         for number in range(1, ROUNDS + 1):
             round_ = Round(server, clients, number)
@@ -246,7 +247,7 @@ def main():
                         "a new schema gets an id that nobody had", repr(last))
             checks.equal(server.stop(), 0, "clean stop at the end")
         size = sum(path.stat().st_size for path in Path(data).iterdir()) / 1e6
-        with Serve("--listen", "127.0.0.1:0", "--data", data) as server:
+        with Serve("--listen", reserved_address(), "--data", data) as server:
             last_open = server.ready_ms
             server.stop()
     print("%d requests were without an answer; %d of them had taken effect" % (survey.unanswered, survey.done))

@@ -1,6 +1,7 @@
 """Exceeds each limit of `docs/reference/limits.md` once: the refusal has its status, its code, and the name of the setting."""
 import json
 import select
+import tempfile
 
 import bombs
 import slow
@@ -130,13 +131,18 @@ def pairs(checks, http, where):
         wire.close()
 
 
-def impatient(checks):
+def patient(checks, data):
+    """The requests that no short time-out may cut off. They leave a large schema for `impatient`."""
+    with Serve("--listen", "127.0.0.1:0", "--data", data) as server:
+        http = Http(server.url)
+        checks.equal(http.post("/subjects/s/versions", titled(4_000_000)).json.get("id"), 1, "a schema of 4 MB is registered")
+        pairs(checks, http, address(server))
+
+
+def impatient(checks, data):
     """Time-outs and the number of connections, on a server with short time-outs."""
-    with Serve("--listen", "127.0.0.1:0", "--in-memory", env=IMPATIENT) as server:
-        where, http = address(server), Http(server.url)
-        http.post("/subjects/s/versions", {"schemaType": "JSON", "schema": json.dumps({"title": "a" * 4_000_000})})
-        pairs(checks, http, where)
-        http.connection.close()
+    with Serve("--listen", "127.0.0.1:0", "--data", data, env=IMPATIENT) as server:
+        where = address(server)
         wires = slow.open_many(where, 28)
         ends = [slow.ended(wire) for wire in wires]
         named(checks, "REGISTRAR_BODY_SECONDS", (408, 408), next((end for end in ends if end != "closed"), ends[0]))
@@ -152,4 +158,6 @@ def impatient(checks):
 
 def limits(checks):
     """Returns the number of inputs."""
-    return low(checks) + impatient(checks)
+    with tempfile.TemporaryDirectory() as data:
+        patient(checks, data)
+        return low(checks) + impatient(checks, data)

@@ -46,6 +46,8 @@ def checks_that_take_long(http, attack):
         for path in ("/compatibility/subjects/%s/versions?verbose=true" % subject, "/subjects/%s/versions?normalize=false" % subject):
             bads.append(Bad(what, request("POST", path, {"schemaType": kind, "schema": new}), {200, 409, 422}))
     attack.kind("checks that take long", bads, threads=8)
+    # On a busy machine the server may have closed it as idle meanwhile.
+    http.connection.close()
     attack.kind("small texts with large trees", list(large_trees(http)))
 
 

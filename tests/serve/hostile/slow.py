@@ -56,6 +56,8 @@ def said(wire):
 
 def ended(wire):
     """What the server sends before it ends the connection: status, code and message, or "closed"."""
+    # Far above the second that the server is set to, and below its defaults.
+    wire.socket.settimeout(20)
     try:
         status, _, body = wire.answer()
         made = json.loads(body)
