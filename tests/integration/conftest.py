@@ -10,6 +10,7 @@ import pytest
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.paths import ROOT  # noqa: E402
 from serve.process import Serve, binary, clean_env  # noqa: E402
+from serve.stub import Stub  # noqa: E402
 
 MADE_UP_AWS = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": "us-east-1", "AWS_EC2_METADATA_DISABLED": "true"}
 
@@ -35,6 +36,13 @@ def serve():
             return running.enter_context(Serve("--listen", listen, *place, *flags, env=MADE_UP_AWS | (env or {}), **more))
 
         yield start
+
+
+@pytest.fixture
+def stub():
+    """Starts a server that sends the `Response` of `answer(request)`. It ends with the test."""
+    with contextlib.ExitStack() as running:
+        yield lambda answer, tls=None: running.enter_context(Stub(answer, tls))
 
 
 @pytest.fixture

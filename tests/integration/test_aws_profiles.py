@@ -1,53 +1,33 @@
 """`--table`, Glue and SigV4 with the profiles and endpoint settings of the AWS command line. Every endpoint is a server of this test."""
 import hashlib
-import http.client
-import http.server
 import json
 import re
-import threading
 import time
-from urllib.parse import urlsplit
 
 import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
+
+from serve.stub import Response, forward
 
 ACCOUNT = "111122223333"
 LATER = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86_400))
 
 
 @pytest.fixture
-def aws(dynamodb):
+def aws(stub, dynamodb):
     """The portal of IAM Identity Center, and DynamoDB behind a front that notes the key and the region of each signature."""
     signatures = set()
 
-    class Aws(http.server.BaseHTTPRequestHandler):
-        def do_GET(self):
-            is_known = self.path.startswith("/federation/credentials") and self.headers["x-amz-sso_bearer_token"] == "made-up"
-            role = {"accessKeyId": "FROMSSO", "secretAccessKey": "test", "sessionToken": "test", "expiration": int(time.time() + 3600) * 1000}
-            self.reply(200 if is_known else 401, json.dumps({"roleCredentials": role}).encode())
+    def answer(request):
+        if request.method == "POST":
+            signatures.add(re.search(r"Credential=(\w+)/\d+/([\w-]+)/dynamodb/", request.headers["Authorization"]).groups())
+            return forward(dynamodb, request)
+        is_known = request.path.startswith("/federation/credentials") and request.headers["x-amz-sso_bearer_token"] == "made-up"
+        role = {"accessKeyId": "FROMSSO", "secretAccessKey": "test", "sessionToken": "test", "expiration": int(time.time() + 3600) * 1000}
+        return Response({"roleCredentials": role}, 200 if is_known else 401)
 
-        def do_POST(self):
-            signatures.add(re.search(r"Credential=(\w+)/\d+/([\w-]+)/dynamodb/", self.headers["Authorization"]).groups())
-            connection = http.client.HTTPConnection(urlsplit(dynamodb).netloc)
-            connection.request("POST", "/", self.rfile.read(int(self.headers["Content-Length"])), dict(self.headers))
-            response = connection.getresponse()
-            self.reply(response.status, response.read())
-            connection.close()
-
-        def reply(self, status, body):
-            self.send_response(status)
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-
-        def log_message(self, *_):
-            pass
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Aws) as server:
-        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}", signatures
-        server.shutdown()
+    return stub(answer).url, signatures
 
 
 @pytest.fixture
@@ -123,30 +103,16 @@ ANSWERS = {"sts": ASSUMED, "glue": '{"Schemas": []}', "execute-api": "[]"}
 
 
 @pytest.fixture
-def services():
+def services(stub):
     """STS, Glue and a registry behind a gateway at one address. Notes the key, the region and the service of each signature."""
     signatures = set()
 
-    class Services(http.server.BaseHTTPRequestHandler):
-        def do_GET(self):
-            self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            signature = re.search(r"Credential=(\w+)/\d+/([\w-]+)/([\w-]+)/", self.headers["Authorization"]).groups()
-            signatures.add(signature)
-            body = ANSWERS[signature[2]].encode()
-            self.send_response(200)
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
+    def answer(request):
+        signature = re.search(r"Credential=(\w+)/\d+/([\w-]+)/([\w-]+)/", request.headers["Authorization"]).groups()
+        signatures.add(signature)
+        return Response(ANSWERS[signature[2]])
 
-        do_POST = do_GET
-
-        def log_message(self, *_):
-            pass
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Services) as server:
-        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}", signatures
-        server.shutdown()
+    return stub(answer).url, signatures
 
 
 @pytest.mark.parametrize("region", [None, "eu-west-1"])

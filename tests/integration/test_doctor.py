@@ -1,16 +1,15 @@
 """`registrar doctor` against a sound server, and against fronts that are wrong in one way each."""
 import contextlib
-import http.client
-import http.server
 import json
 import socket
-import threading
+from dataclasses import replace
 from urllib.parse import unquote
 
 import pytest
 
 from serve.access.workplace import Certificate
 from serve.http_client import Http
+from serve.stub import Response, forward
 
 WRITES = ["write latency", "read-your-writes", "encoded subjects", "large schema", "gzip", "concurrency", "clean-up"]
 
@@ -24,44 +23,6 @@ def doctor(registrar):
     return run
 
 
-@pytest.fixture
-def front():
-    """Starts a server that answers with what `answer(method, path, headers, body)` returns: status, headers and body."""
-    with contextlib.ExitStack() as running:
-
-        def start(answer):
-            class Front(http.server.BaseHTTPRequestHandler):
-                def do_GET(self):
-                    sent = self.rfile.read(int(self.headers["Content-Length"] or 0))
-                    status, headers, body = answer(self.command, self.path, dict(self.headers), sent)
-                    self.send_response(status)
-                    for name, value in headers.items():
-                        if name.lower() != "content-length":
-                            self.send_header(name, value)
-                    self.end_headers()
-                    self.wfile.write(body)
-
-                do_POST = do_DELETE = do_GET
-
-                def log_message(self, *_):
-                    pass
-
-            server = running.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Front))
-            server.socket.listen(64)
-            threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-            running.callback(server.shutdown)
-            return f"http://127.0.0.1:{server.server_port}"
-
-        yield start
-
-
-def forward(server, method, path, headers, body):
-    with contextlib.closing(http.client.HTTPConnection(server.address)) as connection:
-        connection.request(method, path, body or None, headers)
-        response = connection.getresponse()
-        return response.status, dict(response.getheaders()), response.read()
-
-
 def statuses(checks, *wanted):
     return [name for name, check in checks.items() if check["status"] in wanted]
 
@@ -71,10 +32,11 @@ def is_empty(server):
     return (wire.get("/subjects?subjectPrefix=:*:&deleted=true").json, wire.get("/contexts").json) == ([], ["."])
 
 
-def test_by_default_it_only_reads(serve, doctor, front):
-    server, methods = serve(), set()
-    status, checks = doctor(front(lambda method, *rest: methods.add(method) or forward(server, method, *rest)))
-    assert (status, methods) == (0, {"GET"})
+def test_by_default_it_only_reads(serve, doctor, stub):
+    server = serve()
+    front = stub(lambda request: forward(server.url, request))
+    status, checks = doctor(front.url)
+    assert (status, {request.method for request in front.requests}) == (0, {"GET"})
     assert statuses(checks, "ok") == ["reachability", "registry", "paths", "read latency"]
     assert statuses(checks, "warning") == ["credentials"]
 
@@ -117,16 +79,16 @@ def test_tls_credentials_and_roles(serve, doctor, registrar, tmp_path):
     (500, {"error_code": 50001, "message": "Error in the backend datastore"}, "the role or the region", 6),
     (200, "<html>\x1b[2J", "the URL", 3),
 ])
-def test_a_refusal_gets_its_likely_cause(status, body, cause, exit_status, doctor, front):
-    seen, checks = doctor(front(lambda *_: (status, {}, (body if isinstance(body, str) else json.dumps(body)).encode())))
+def test_a_refusal_gets_its_likely_cause(status, body, cause, exit_status, doctor, stub):
+    seen, checks = doctor(stub(lambda _: Response(body, status)).url)
     assert seen == exit_status and checks["registry"]["likelyCause"].startswith(cause + ":"), checks
     assert statuses(checks, "left out")[-1] == "the other checks"
 
 
 @pytest.mark.parametrize(("headers", "cause"), [
     ({}, "a limit of the server"), ({"x-amzn-ErrorType": "TooManyRequestsException"}, "the gateway")])
-def test_throttling_by_the_gateway_is_told_from_that_by_the_registry(headers, cause, doctor, front):
-    _, checks = doctor(front(lambda *_: (429, headers, b'{"error_code": 429, "message": "Too Many Requests"}')))
+def test_throttling_by_the_gateway_is_told_from_that_by_the_registry(headers, cause, doctor, stub):
+    _, checks = doctor(stub(lambda _: Response({"error_code": 429, "message": "Too Many Requests"}, 429, headers)).url)
     assert checks["registry"]["likelyCause"].startswith(cause + ":"), checks
 
 
@@ -169,32 +131,32 @@ def test_a_closed_port(doctor):
     assert status == 6 and "nothing listens" in checks["reachability"]["likelyCause"]
 
 
-def test_a_front_that_decodes_slashes(serve, doctor, front):
+def test_a_front_that_decodes_slashes(serve, doctor, stub):
     server = serve()
-    url = front(lambda method, path, *rest: forward(server, method, path.replace("%2F", unquote("%2F")), *rest))
+    url = stub(lambda request: forward(server.url, replace(request, path=request.path.replace("%2F", unquote("%2F"))))).url
     status, checks = doctor(url, "--write")
     assert (status, statuses(checks, "failed")) == (3, ["paths", "encoded subjects"]) and is_empty(server), checks
 
 
-def test_a_front_that_reads_gzip_as_text(serve, doctor, front):
+def test_a_front_that_reads_gzip_as_text(serve, doctor, stub):
     server = serve()
 
-    def as_text(*request):
-        status, headers, body = forward(server, *request)
-        return status, headers, body.decode(errors="replace").encode()
+    def as_text(request):
+        response = forward(server.url, request)
+        return replace(response, body=response.body.decode(errors="replace"))
 
-    status, checks = doctor(front(as_text), "--write")
+    status, checks = doctor(stub(as_text).url, "--write")
     assert (status, statuses(checks, "failed")) == (3, ["gzip"]) and "binary media type" in checks["gzip"]["likelyCause"]
 
 
-def test_a_front_with_a_cache(serve, doctor, front):
+def test_a_front_with_a_cache(serve, doctor, stub):
     server, cache = serve(), {}
 
-    def cached(method, path, *rest):
-        response = forward(server, method, path, *rest)
-        return cache.setdefault(path, response) if path.endswith("/latest") else response
+    def cached(request):
+        response = forward(server.url, request)
+        return cache.setdefault(request.path, response) if request.path.endswith("/latest") else response
 
-    status, checks = doctor(front(cached), "--write")
+    status, checks = doctor(stub(cached).url, "--write")
     assert (status, statuses(checks, "failed")) == (3, ["read-your-writes"]) and is_empty(server)
 
 

@@ -1,15 +1,14 @@
 """An exporter signs in at its destination with a token, or with the tokens of an OAuth server."""
 import base64
 import json
-import threading
 import time
-from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 from joserfc import jwt
 from joserfc.jwk import OctKey
 
 from exporting import Registry, key_file, until
+from serve.stub import Response
 
 SIGNING_SECRET = "thirty-two bytes that are made up"
 CLIENT_SECRET = "a-made-up-client-secret"
@@ -20,34 +19,21 @@ def token():
     return jwt.encode({"alg": "HS256"}, claims, OctKey.import_key(SIGNING_SECRET))
 
 
-class TokenEndpoint(BaseHTTPRequestHandler):
-    """The client credentials grant for one client. Its server has `status` and `lifetime`, and collects `forms` and `tokens`."""
-
-    def do_POST(self):
-        self.server.forms.append(self.rfile.read(int(self.headers["content-length"])).decode())
-        is_known = self.headers["authorization"] == "Basic " + base64.b64encode(f"source:{CLIENT_SECRET}".encode()).decode()
-        status, answer = self.server.status if is_known else 401, {"error": "try_later" if is_known else "invalid_client"}
-        if status == 200:
-            self.server.tokens.append(token())
-            answer = {"access_token": self.server.tokens[-1], "token_type": "Bearer", "expires_in": self.server.lifetime}
-        body = json.dumps(answer).encode()
-        self.send_response(status)
-        self.send_header("content-length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *_):
-        pass
-
-
 @pytest.fixture
-def issuer():
-    with HTTPServer(("127.0.0.1", 0), TokenEndpoint) as server:
-        server.status, server.lifetime, server.forms, server.tokens = 200, 3600, [], []
-        server.url = f"http://127.0.0.1:{server.server_port}/token"
-        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-        yield server
-        server.shutdown()
+def issuer(stub):
+    """The client credentials grant for one client. A test may change `status` and `lifetime`, and finds the issued `tokens`."""
+
+    def answer(request):
+        if request.headers["authorization"] != "Basic " + base64.b64encode(f"source:{CLIENT_SECRET}".encode()).decode():
+            return Response({"error": "invalid_client"}, 401)
+        if (status := server.status) != 200:
+            return Response({"error": "try_later"}, status)
+        server.tokens.append(issued := token())
+        return Response({"access_token": issued, "token_type": "Bearer", "expires_in": server.lifetime})
+
+    server = stub(answer)
+    server.status, server.lifetime, server.tokens = 200, 3600, []
+    return server
 
 
 @pytest.fixture
@@ -58,7 +44,7 @@ def pair(serve, issuer, tmp_path):
     secret.write_text(SIGNING_SECRET)
     issuers = [{"name": "corp", "issuer": "corp", "audience": "registry", "secretFile": str(secret)}]
     url = serve(env={"REGISTRAR_ISSUERS": json.dumps(issuers), "REGISTRAR_GRANTS": json.dumps({"jwt:corp:source": ["operator"]})}).url
-    env = {"REGISTRAR_EXPORTER_DESTINATIONS": f"{url},{issuer.url}", "RUST_LOG": "debug"}
+    env = {"REGISTRAR_EXPORTER_DESTINATIONS": f"{url},{issuer.url}/token", "RUST_LOG": "debug"}
     with (tmp_path / "log").open("w") as log:
         source = Registry(serve("--key-file", key_file(tmp_path), env=env, log=log).url)
     source.register("orders", "string")
@@ -66,7 +52,7 @@ def pair(serve, issuer, tmp_path):
 
 
 def oauth(issuer, secret=CLIENT_SECRET):
-    return {"bearer.auth.credentials.source": "OAUTHBEARER", "bearer.auth.issuer.endpoint.url": issuer.url,
+    return {"bearer.auth.credentials.source": "OAUTHBEARER", "bearer.auth.issuer.endpoint.url": issuer.url + "/token",
             "bearer.auth.client.id": "source", "bearer.auth.client.secret": secret, "bearer.auth.scope": "copy"}
 
 
@@ -102,7 +88,7 @@ def test_a_wrong_client_secret_pauses_and_no_secret_is_shown(pair, issuer, tmp_p
     source.do("PUT", "/exporters/copy/resume")
     source.settle()
     assert destination.versions() == source.versions()
-    assert set(issuer.forms) == {"grant_type=client_credentials&scope=copy"}
+    assert {request.body for request in issuer.requests} == {b"grant_type=client_credentials&scope=copy"}
     shown = all_that_is_shown(source, tmp_path)
     assert not any(secret in shown for secret in ["a-mistyped-secret", CLIENT_SECRET, *issuer.tokens])
 

@@ -1,10 +1,10 @@
 """What other registries send and registrar does not know reaches `--output json` and exports."""
-import http.server
 import json
-import threading
 from urllib.parse import urlsplit
 
 import pytest
+
+from serve.stub import Response
 
 METADATA = {"labels": {"team": "a"}, "properties": {"owner": "ann", "unset": None}}
 RULES = {"laterRules": [{"disabled": False, "kind": "CONDITION", "mode": "WRITE", "name": "r", "priority": 3}]}
@@ -12,28 +12,13 @@ VERSION = {"x": [1], "ts": "today", "subject": "a", "version": 1, "id": 7, "sche
 ANSWERS = {"/subjects": ["a"], "/subjects/a/versions": [1], "/subjects/a/versions/1": VERSION, "/subjects/a": VERSION}
 
 
-class Foreign(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        answer = ANSWERS.get(urlsplit(self.path).path)
-        body = json.dumps(answer or {"error_code": 404}).encode()
-        self.send_response(200 if answer else 404)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    do_POST = do_GET
-
-    def log_message(self, *_):
-        pass
-
-
 @pytest.fixture
-def url():
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Foreign) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}"
-        server.shutdown()
+def url(stub):
+    def answer(request):
+        found = ANSWERS.get(urlsplit(request.path).path)
+        return Response(found) if found else Response({"error_code": 404}, 404)
+
+    return stub(answer).url
 
 
 @pytest.mark.parametrize("command", ["get a --version 1", "lookup a - --type avro"])

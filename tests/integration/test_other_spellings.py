@@ -1,26 +1,19 @@
 """What people bring from other registries: spellings, metrics and settings (docs/reference/compatibility.md)."""
-import http.server
 import json
 import re
-import socket
-import threading
 
 import pytest
 
 from serve.http_client import Http
+from serve.ports import reserved_port
 from serve.process import NotReady, Serve
+from serve.stub import Response
 
 RULES = "/config/validation/rules"
 
 
 def record(name="OrderEvent", **fields):
     return {"schema": json.dumps({"type": "record", "name": name, "fields": [{"name": key, "type": of} for key, of in fields.items()]})}
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
 
 
 @pytest.mark.parametrize(("rule", "refused"), [
@@ -47,7 +40,7 @@ def test_both_spellings_of_one_member_are_refused(serve):
 
 def test_ports_property_and_stats(registrar, tmp_path):
     (tmp_path / "theirs.properties").write_text("compatibility.level=FULL\n")
-    metrics = free_port()
+    metrics = reserved_port()
     with Serve("--in-memory", "--port", "0", "--metrics-port", str(metrics), "--properties", tmp_path / "theirs.properties") as server:
         wire = Http(server.url)
         assert server.address.startswith("127.0.0.1:") and Http(f"http://127.0.0.1:{metrics}").get("/metrics").status == 200
@@ -60,26 +53,16 @@ def test_ports_property_and_stats(registrar, tmp_path):
     assert registrar("serve", "--port", "0", "--listen", "127.0.0.1:0").returncode == 2
 
 
-def test_a_key_goes_into_the_header_of_the_profile(registrar, tmp_path):
-    seen = []
-
-    class OtherRegistry(http.server.BaseHTTPRequestHandler):
-        def do_GET(self):
-            seen.append((self.headers["X-Gateway-Key"], self.headers["Authorization"]))
-            self.send_response(200 if self.path.startswith("/subjects?") else 404)
-            self.end_headers()
-            self.wfile.write(b"[]")
-
-    with http.server.HTTPServer(("127.0.0.1", 0), OtherRegistry) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        profiles = tmp_path / "profiles.toml"
-        profiles.write_text(f'[default]\nurl = "http://127.0.0.1:{server.server_port}"\napi_key = "made-up"\napi_key_header = "X-Gateway-Key"\n')
-        profiles.chmod(0o600)
-        env = {"REGISTRAR_PROFILES_FILE": str(profiles)}
-        assert (registrar("health", env=env).returncode, seen) == (0, [("made-up", None)])
-        for line in ("rules list", "drafts list s", "search a", "audit", "state s", "summary s", "stats", "policy get"):
-            assert registrar(*line.split(), env=env).returncode == 7, line
-        server.shutdown()
+def test_a_key_goes_into_the_header_of_the_profile(registrar, stub, tmp_path):
+    other = stub(lambda request: Response([], 200 if request.path.startswith("/subjects?") else 404))
+    profiles = tmp_path / "profiles.toml"
+    profiles.write_text(f'[default]\nurl = "{other.url}"\napi_key = "made-up"\napi_key_header = "X-Gateway-Key"\n')
+    profiles.chmod(0o600)
+    env = {"REGISTRAR_PROFILES_FILE": str(profiles)}
+    assert registrar("health", env=env).returncode == 0
+    assert [(one.headers["X-Gateway-Key"], one.headers["Authorization"]) for one in other.requests] == [("made-up", None)]
+    for line in ("rules list", "drafts list s", "search a", "audit", "state s", "summary s", "stats", "policy get"):
+        assert registrar(*line.split(), env=env).returncode == 7, line
 
 
 def test_a_route_that_is_off_is_not_taken_for_another_product(serve, registrar):
@@ -88,7 +71,7 @@ def test_a_route_that_is_off_is_not_taken_for_another_product(serve, registrar):
 
 
 def test_counters_prefix_and_buckets(serve):
-    port = free_port()
+    port = reserved_port()
     env = {"REGISTRAR_METRICS_PREFIX": "schemas", "REGISTRAR_METRICS_BUCKETS": "0.5, 20"}
     wire = Http(serve("--metrics-listen", f"127.0.0.1:{port}", env=env).url)
     wire.post(RULES, {"name": "id", "rule_type": "FieldRequired", "config": {"field": "id"}})

@@ -1,6 +1,5 @@
 """Requests of commands and of the server through a proxy. All servers are on loopback, which is no exception, as with curl."""
 import contextlib
-import http.server
 import json
 import os
 import socket
@@ -15,27 +14,13 @@ from joserfc.jwk import ECKey
 
 from conformance.ministack.certificates import certificate
 from loopback_proxy import Proxy
+from serve.stub import Response
 
 LOGIN, ESCAPED_LOGIN = "ann:se/cr@et", "ann:se%2Fcr%40et"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 STS_ANSWER = """<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials><AccessKeyId>ASSUMED</AccessKeyId>
 <SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken><Expiration>2100-01-01T00:00:00Z</Expiration></Credentials>
 </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>"""
-
-
-class Fixed(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        self.server.requests.append(self.headers)
-        self.send_response(200)
-        self.send_header("Content-Length", str(len(self.server.body)))
-        self.end_headers()
-        self.wfile.write(self.server.body)
-
-    do_POST = do_GET
-
-    def log_message(self, *_):
-        pass
 
 
 @pytest.fixture(autouse=True)
@@ -64,19 +49,9 @@ def start():
 
 
 @pytest.fixture
-def origin(start, tls):
+def origin(stub, tls):
     """Starts a server that answers every request with one body."""
-
-    def started(body, scheme="http"):
-        server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Fixed)
-        if scheme == "https":
-            server.socket = tls[1].wrap_socket(server.socket, server_side=True)
-        server.body, server.requests = (body if isinstance(body, str) else json.dumps(body)).encode(), []
-        server.address = f"127.0.0.1:{server.server_port}"
-        server.url = f"{scheme}://{server.address}"
-        return start(server)
-
-    return started
+    return lambda body, scheme="http": stub(lambda _: Response(body), tls[1] if scheme == "https" else None)
 
 
 @pytest.fixture
@@ -89,7 +64,10 @@ def closed():
 
 @pytest.fixture
 def health(registrar, tls):
-    return lambda url, **env: registrar("health", "--url", url, "--ca-file", tls[0], "--retries", 1, "--timeout", 2, env=env)
+    def run(url, seconds=60, **env):
+        return registrar("health", "--url", url, "--ca-file", tls[0], "--retries", 1, "--timeout", seconds, env=env)
+
+    return run
 
 
 def first_line(server, request):
@@ -127,20 +105,20 @@ def test_only_the_proxy_gets_its_credentials(start, origin, health, tls, kind, s
     proxy, registry = start(Proxy(LOGIN, tls[1] if kind == "https" else None)), origin([], scheme)
     done = health(registry.url, ALL_PROXY=f"{kind}://{ESCAPED_LOGIN}@{proxy.address}", REGISTRAR_API_KEY="key")
     assert (done.returncode, done.stderr, len(proxy.seen)) == (0, "", 1)
-    assert [(one["Authorization"], one["Proxy-Authorization"]) for one in registry.requests] == [("Bearer key", None)]
+    assert [(one.headers["Authorization"], one.headers["Proxy-Authorization"]) for one in registry.requests] == [("Bearer key", None)]
 
 
 @pytest.mark.parametrize("scheme", ["http", "https"])
 def test_errors_name_the_proxy_without_its_password(start, origin, health, closed, scheme):
     strict, lenient, registry = start(Proxy(LOGIN)), start(Proxy()), origin([], scheme)
     with socket.create_server(("127.0.0.1", 0)) as silent:
-        for address, url, text in [
-            (strict.address, registry.url, "407"),
-            (closed, registry.url, "refused"),
-            (lenient.address, f"{scheme}://{closed}", "502" if scheme == "http" else "tunnel error"),
-            (f"127.0.0.1:{silent.getsockname()[1]}", registry.url, " in "),
+        for address, url, seconds, text in [
+            (strict.address, registry.url, 60, "407"),
+            (closed, registry.url, 60, "refused"),
+            (lenient.address, f"{scheme}://{closed}", 60, "502" if scheme == "http" else "tunnel error"),
+            (f"127.0.0.1:{silent.getsockname()[1]}", registry.url, 1, " in "),
         ]:
-            done = health(url, ALL_PROXY=f"http://ann:hidden@{address}")
+            done = health(url, seconds, ALL_PROXY=f"http://ann:hidden@{address}")
             assert done.returncode == 6 and f"the proxy http://{address} of ALL_PROXY" in done.stderr and text in done.stderr, done.stderr
             assert "hidden" not in done.stderr
     assert (len(strict.seen), len(lenient.seen), registry.requests) == (1, 2, []), "only an outage is tried again, and never directly"
@@ -164,7 +142,7 @@ def test_oauth(start, origin, health):
     proxy, issuer, registry = start(Proxy()), origin({"access_token": "issued"}, "https"), origin([])
     client = {"REGISTRAR_OAUTH_TOKEN_URL": issuer.url, "REGISTRAR_OAUTH_CLIENT_ID": "a", "REGISTRAR_OAUTH_CLIENT_SECRET": "b"}
     assert health(registry.url, HTTPS_PROXY=proxy.url, **client).returncode == 0
-    assert (proxy.seen, registry.requests[0]["Authorization"]) == ([f"CONNECT {issuer.address}"], "Bearer issued")
+    assert (proxy.seen, registry.requests[0].headers["Authorization"]) == ([f"CONNECT {issuer.address}"], "Bearer issued")
 
 
 def test_glue_and_the_role_that_reads_it(start, origin, registrar, serve, tls, tmp_path):
@@ -178,7 +156,7 @@ def test_glue_and_the_role_that_reads_it(start, origin, registrar, serve, tls, t
     done = registrar("import", "--from-glue", "old", "--id-table", "ids.csv", "--url", serve().url, env=env)
     assert done.returncode == 0, done.stderr
     assert proxy.seen == [f"CONNECT {sts.address}", f"CONNECT {glue.address}"]
-    assert "Credential=ASSUMED/" in glue.requests[0]["Authorization"]
+    assert "Credential=ASSUMED/" in glue.requests[0].headers["Authorization"]
 
 
 def test_an_import_reaches_source_and_target(start, registrar, serve, tmp_path):

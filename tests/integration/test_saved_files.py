@@ -3,18 +3,17 @@ import base64
 import contextlib
 import hashlib
 import hmac
-import http.server
 import json
 import os
 import pty
 import subprocess
-import threading
 
 import pytest
 
 from serve.access.workplace import Certificate
 from serve.http_client import Http
 from serve.process import binary, clean_env
+from serve.stub import Response
 
 FORMS = {
     "mark": lambda text: text.encode("utf-8-sig"),
@@ -133,28 +132,11 @@ def test_an_encoding_that_would_be_a_guess_is_named(words, encoding, cause, regi
     assert done.returncode != 0 and cause in done.stderr and "f.avsc" in done.stderr
 
 
-def test_the_query_of_a_token_url_is_kept(registrar):
-    asked = []
-
-    class Issuer(http.server.BaseHTTPRequestHandler):
-        def do_POST(self):
-            self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            asked.append(self.path)
-            body = b'{"access_token": "t", "expires_in": 60}' if self.command == "POST" else b"[]"
-            self.send_response(200)
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-
-        do_GET = do_POST
-
-    with http.server.HTTPServer(("127.0.0.1", 0), Issuer) as server:
-        threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
-        url = f"http://127.0.0.1:{server.server_port}"
-        env = {"REGISTRAR_OAUTH_TOKEN_URL": url + "/token?p=B2C_1", "REGISTRAR_OAUTH_CLIENT_ID": "ci", "REGISTRAR_OAUTH_CLIENT_SECRET": "s"}
-        done = registrar("subjects", "--url", url, env=env)
-        server.shutdown()
-    assert (done.returncode, asked[:1]) == (0, ["/token?p=B2C_1"]), done.stderr
+def test_the_query_of_a_token_url_is_kept(registrar, stub):
+    both = stub(lambda request: Response({"access_token": "t", "expires_in": 60} if request.method == "POST" else []))
+    env = {"REGISTRAR_OAUTH_TOKEN_URL": both.url + "/token?p=B2C_1", "REGISTRAR_OAUTH_CLIENT_ID": "ci", "REGISTRAR_OAUTH_CLIENT_SECRET": "s"}
+    done = registrar("subjects", "--url", both.url, env=env)
+    assert (done.returncode, [request.path for request in both.requests[:1]]) == (0, ["/token?p=B2C_1"]), done.stderr
 
 
 def on_terminal(*words, env):
