@@ -59,6 +59,14 @@ def a_destination_without_the_function_and_a_function_without_a_stream_are_refus
 
 
 @on("default")
+def the_source_of_changes_has_only_the_characters_of_a_uri(variant):
+    for source in ("prod", "urn:corp:registry", "https://u:p@a.example:8081/%C3%a9?a=b&c#d", "//[::1]", "-._~!$'()*+,;="):
+        same(Stack(variant, **ON, ChangesSource=source).variables("ChangesFunction")["REGISTRAR_CHANGES_SOURCE"], source)
+    for source in ("", "my registry", "é", "100%", "%4g", 'a"b', "a\\b", "https://a.example/{name}", "prod\n"):
+        assert refuses(variant, ChangesSource=source), source
+
+
+@on("default")
 def exporters_need_the_function_and_add_only_the_right_to_write_their_items(variant):
     def rights(stack):
         return {one["Sid"]: one.get("Condition") for one in statements(stack, stack.behind("<ChangesFunction>"))}

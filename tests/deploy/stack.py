@@ -124,7 +124,8 @@ class Stack:
     def _check_parameters(self, template):
         for key, declared in template["Parameters"].items():
             value = self.values[key]
-            if (not re.fullmatch(declared.get("AllowedPattern", ".*"), value)
+            # CloudFormation's patterns are Java's, whose `\w` has only ASCII.
+            if (not re.fullmatch(declared.get("AllowedPattern", ".*"), value, re.ASCII)
                     or value not in map(str, declared.get("AllowedValues", [value]))
                     or "MinValue" in declared and int(value) < declared["MinValue"]):
                 raise Refused(key)

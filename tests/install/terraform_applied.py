@@ -32,11 +32,12 @@ RUNS = {
                 "kms_data_keys": KEYS["KmsDataKeys"], "kms_key_arn": KEYS["KmsKeyArn"], "kek_kms_key_arns": KEK_KEYS},
     "pages": {"ui": True, "ui_dashboard_url": "https://b.example/#c", "kek_kms_key_arns": KEK_KEYS},
     "changes": {"changes": True, "stream_arn": STREAM, "event_bus": "orders", "webhooks_secret": SECRET, "secret_arns": [SECRET + "2"],
-                "alarm_topic_arn": TOPIC},
+                "alarm_topic_arn": TOPIC, "changes_source": "https://u:p@[::1]:8081/%C3%a9-._~?a=b&c#!$'()*+,;"},
     "pages_iam": {"ui": True, "ui_key_arn": UI_KEY, "ui_url": "https://a.example/ui", "access": "iam", "issuers": "[]"},
 }
 REFUSED = {"allowed_cidrs": [], "access": "open", "secret_arns": ["*"], "existing_table": "*", "ui_url": "http://a/ui",
            "ui_dashboard_url": "http://b"}
+NO_SOURCES = ["my registry", "é", "100%"]
 # Terraform does not validate ui_key_arn if secret_arns is invalid, so these have their own runs.
 REFUSED_UI_KEYS = {"wildcard_ui_key": {"ui_key_arn": "arn:*"}, "shared_ui_key": {"ui_key_arn": UI_KEY, "secret_arns": [UI_KEY]}}
 CAPPED = """assert {
@@ -69,6 +70,8 @@ def applied(folder):
               run_block("no_stream", {"changes": True}, "command = plan", "expect_failures = [var.changes]"),
               run_block("refused", REFUSED, "command = plan", "expect_failures = [var.%s]" % ", var.".join(REFUSED)),
               *(run_block(*run, "command = plan", "expect_failures = [var.ui_key_arn]") for run in REFUSED_UI_KEYS.items()),
+              *(run_block("no_source_%d" % at, {"changes_source": source}, "command = plan", "expect_failures = [var.changes_source]")
+                for at, source in enumerate(NO_SOURCES)),
               run_block("capped", {"existing_table": "", "max_units": {"write": 50}}, "command = plan", CAPPED),
               run_block("cap_of_another_table", {"max_units": {"write": 50}}, "command = plan", "expect_failures = [var.max_units]"),
               *(run_block(*run) for run in RUNS.items())]
