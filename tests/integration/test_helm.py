@@ -3,7 +3,6 @@ import base64
 import contextlib
 import json
 import os
-import socket
 import ssl
 import subprocess
 import time
@@ -18,11 +17,13 @@ from joserfc.jwk import OctKey
 from serve.access.workplace import Certificate
 from serve.http_client import Http, segment
 from serve.paths import ROOT
+from serve.ports import reserved_port
 from serve.process import Serve
 
 CHART = ROOT / "infra/helm/registrar"
 HELM = os.environ.get("REGISTRAR_HELM") or ROOT / "target/helm/bin/helm"
 VALIDATE = os.environ.get("REGISTRAR_KUBERNETES_VALIDATE") or ROOT / "tests/.venv/install/bin/kubernetes-validate"
+CHECKERS_PYTHON = Path(VALIDATE).with_name("python")
 HTPASSWD = "admin:$2b$05$ol5PLYRF6bEKIIRqOeMJteCX7sI.sxjeX0QtasfNSbP9BQo1HsbwC\n"
 ADMIN = {"Authorization": "Basic " + base64.b64encode(b"admin:secret").decode()}
 TOKEN_SECRET = "thirty-two bytes that are made up"
@@ -59,12 +60,6 @@ def one(documents, kind):
     return next(document for document in documents if document["kind"] == kind)
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
 def environment(pod, container, root, secrets, ports):
     """Mounts the secrets below `root` and returns the variables, with paths and ports of this machine."""
     volumes = {volume["name"]: volume for volume in pod.get("volumes", [])}
@@ -91,11 +86,20 @@ def environment(pod, container, root, secrets, ports):
 def test_helm_lints_it_and_kubernetes_accepts_it(values, tmp_path):
     linted = helm(tmp_path, ["lint", "--strict"], values)
     assert linted.returncode == 0, linted.stdout + linted.stderr
-    # Kubernetes has no schema of the operator's resource. The next test follows its selector and its port.
+    # Kubernetes has no schema of the operator's resource. The next test has one.
     own = [document for document in rendered(tmp_path, values) if document["kind"] != "ServiceMonitor"]
     (tmp_path / "all.yaml").write_text(yaml.safe_dump_all(own))
     validated = subprocess.run([VALIDATE, "--strict", tmp_path / "all.yaml"], capture_output=True, text=True)
     assert (validated.returncode, validated.stdout.count("passed for resource")) == (0, len(own)), validated.stdout + validated.stderr
+
+
+def test_the_operator_accepts_the_service_monitor_and_no_misspelled_one(tmp_path):
+    text = json.dumps(one(rendered(tmp_path, SINGLE), "ServiceMonitor"))
+    slips = [('"interval"', '"intervall"'), ('"matchLabels"', '"match_labels"'), ('"30s"', '"30 seconds"')]
+    monitors = ",".join([text, *(text.replace(*slip) for slip in slips)])
+    command = [CHECKERS_PYTHON, Path(__file__).with_name("service_monitors.py")]
+    printed = subprocess.check_output(command, input=f"[{monitors}]", text=True, timeout=300)
+    assert json.loads(printed) == [[], ["spec.endpoints.0.intervall"], ["spec.selector.match_labels"], ["spec.endpoints.0.interval"]]
 
 
 def test_one_server_runs_with_the_rendered_settings(tmp_path, registrar):
@@ -104,7 +108,7 @@ def test_one_server_runs_with_the_rendered_settings(tmp_path, registrar):
     files = {name: (tmp_path / file).read_text() for name, file in {"tls.crt": "server.pem", "tls.key": "server.key", "ca.crt": "ca.pem"}.items()}
     secrets = {"users": {"htpasswd": HTPASSWD}, "certificate": files, "tokens": {"key": TOKEN_SECRET},
                "operator": {"basic-auth": "admin:secret"}}
-    documents, metrics_port = rendered(tmp_path, SINGLE), free_port()
+    documents, metrics_port = rendered(tmp_path, SINGLE), reserved_port()
     template = one(documents, "Deployment")["spec"]["template"]
     pod, (container,) = template["spec"], template["spec"]["containers"]
     assert pod["volumes"][0]["persistentVolumeClaim"]["claimName"] == one(documents, "PersistentVolumeClaim")["metadata"]["name"]
