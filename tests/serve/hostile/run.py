@@ -2,7 +2,7 @@
 
     run.py             all kinds; the other client's latencies are printed and judged: `docs/internals/verification.md#hostile-input`
     run.py --latency   the same with more time for each kind, and with longer chains
-    run.py --untimed   all kinds with few repetitions; latencies are not judged
+    run.py --untimed   all kinds with few repetitions; latencies are not judged, and freed memory does not count
     run.py KIND...     only these kinds
 """
 import json
@@ -222,6 +222,9 @@ def main():
     names = {name for name, _ in kinds(None, None, None, None)}
     if only - names:
         sys.exit(f"there is no kind {sorted(only - names)}; there are {sorted(names)}")
+    if not TIMED:
+        # The allocator returns freed memory after a delay, so the peak would depend on how quickly the requests follow each other.
+        os.environ["MIMALLOC_PURGE_DELAY"] = "0"
     groups = [({}, (only or names) - FILLING), *((SMALL_CACHES, {name}) for name in sorted((only or names) & FILLING))]
     tried, faults, peaks, worst = zip(*(on_a_server(settings, wanted, long) for settings, wanted in groups if wanted), strict=True)
     tried, peak = sum(tried), max(peaks)
