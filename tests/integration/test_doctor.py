@@ -78,6 +78,8 @@ def test_tls_credentials_and_roles(serve, doctor, registrar, tmp_path):
     (504, {"error_code": 504, "message": "No response in time; a write may have taken effect"}, "the gateway", 6),
     (500, {"error_code": 50001, "message": "Error in the backend datastore"}, "the role or the region", 6),
     (200, "<html>\x1b[2J", "the URL", 3),
+    (405, "Not Allowed", "the gateway", 1),
+    (407, "", "the proxy", 1),
 ])
 def test_a_refusal_gets_its_likely_cause(status, body, cause, exit_status, doctor, stub):
     seen, checks = doctor(stub(lambda _: Response(body, status)).url)
@@ -129,6 +131,19 @@ def test_a_closed_port(doctor):
         closed.bind(("127.0.0.1", 0))
         status, checks = doctor(f"http://127.0.0.1:{closed.getsockname()[1]}")
     assert status == 6 and "nothing listens" in checks["reachability"]["likelyCause"]
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_a_sound_address_does_not_hide_one_that_fails(order, serve, registrar, stub):
+    sound, failing = serve().url, stub(lambda _: Response("down", 503)).url
+    done = registrar("doctor", ",".join([sound, failing][::order]), "--output", "json", "--retries", "0")
+    addresses = {check["status"]: check["detail"] for check in json.loads(done.stdout) if check["check"] == "address"}
+    assert done.returncode == 6 and addresses == {"ok": f"{sound} reads its storage", "failed": f"{failing}: 503 Service Unavailable: down"}
+
+
+def test_a_redirect_names_its_address(doctor, stub):
+    _, checks = doctor(stub(lambda _: Response("", 301, {"Location": "https://127.0.0.1:1/prod"})).url)
+    assert checks["registry"]["detail"] == "301 Moved Permanently: https://127.0.0.1:1/prod"
 
 
 def test_a_front_that_decodes_slashes(serve, doctor, stub):

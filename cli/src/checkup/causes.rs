@@ -4,6 +4,7 @@ use super::report::Problem;
 use crate::failure::{Exit, Failure};
 use bytes::Bytes;
 use http::Response;
+use http::header::LOCATION;
 use serde_json::Value;
 
 pub(super) const CERTIFICATE: &str =
@@ -72,7 +73,9 @@ pub(super) fn refused(response: &Response<Bytes>) -> Problem {
         408 | 429 | 500.. => Exit::Unavailable,
         _ => Exit::Failed,
     };
-    Problem { exit, seen: format!("{status}: {}", message.chars().take(QUOTED).collect::<String>()), cause, code }
+    let location = response.headers().get(LOCATION).filter(|_| status.is_redirection());
+    let said = location.and_then(|location| location.to_str().ok()).unwrap_or(message);
+    Problem { exit, seen: format!("{status}: {}", said.chars().take(QUOTED).collect::<String>()), cause, code }
 }
 
 /// The templates give API Gateway's own errors the registry's form, with the status as the code. A registry never uses the codes 502
@@ -111,6 +114,8 @@ fn of_front(status: u16) -> &'static str {
         403 => {
             "the firewall or the gateway: a rule blocks this address, the stage is wrong, or the function URL needs AWS signatures"
         }
+        405 => "the gateway: it does not pass this method on; clients need GET, POST, PUT and DELETE",
+        407 => "the proxy: it needs a user and a password, in the URL of HTTP_PROXY or HTTPS_PROXY",
         413 => "the gateway: it limits the size of requests",
         429 => "the gateway: it throttles requests, or the account's Lambda concurrency is used up",
         500 => {

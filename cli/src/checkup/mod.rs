@@ -13,9 +13,11 @@ use probe::Probe;
 use registrar_client::RegistryClient;
 
 /// Runs the checks in the order in which they depend on each other, and leaves out those whose ground has failed.
-pub(crate) async fn run(client: &RegistryClient, may_write: bool) -> Report {
+///
+/// If the registry has several addresses, `addresses` has a client for each.
+pub(crate) async fn run(client: &RegistryClient, addresses: &[RegistryClient], may_write: bool) -> Report {
     let (probe, mut report) = (Probe::new(client), Report::default());
-    if !reading::check(&probe, &mut report).await {
+    if !reading::check(&probe, addresses, &mut report).await {
         report.note(
             "the other checks",
             Outcome::LeftOut("they need a registry that responds and accepts the credentials".to_owned()),

@@ -7,7 +7,7 @@ use crate::failure::Exit;
 use http::Uri;
 use registrar_access::Action;
 use registrar_api::Explanation;
-use registrar_client::{Call, calls};
+use registrar_client::{Call, RegistryClient, calls};
 use registrar_net::Proxies;
 use std::time::{Duration, Instant};
 
@@ -31,7 +31,7 @@ fn cheapest() -> Call<Vec<String>> {
 }
 
 /// Returns whether the registry can be used.
-pub(super) async fn check(probe: &Probe<'_>, report: &mut Report) -> bool {
+pub(super) async fn check(probe: &Probe<'_>, addresses: &[RegistryClient], report: &mut Report) -> bool {
     let began = Instant::now();
     let response = match probe.respond(&cheapest()).await {
         Ok(response) => response,
@@ -40,18 +40,30 @@ pub(super) async fn check(probe: &Probe<'_>, report: &mut Report) -> bool {
         }
     };
     let first = began.elapsed();
-    report.note("reachability", Outcome::Passed(format!("{} responds", probe.urls())));
+    let one_of = if addresses.is_empty() { "" } else { "one of " };
+    report.note("reachability", Outcome::Passed(format!("{one_of}{} responds", probe.urls())));
     report.note("TLS", tls(&probe.urls()));
     if let Err(problem) = probe.read(&cheapest(), &response) {
         let is_of_registry = problem.exit == Exit::Denied && problem.code.is_some();
         return report.add(if is_of_registry { "credentials" } else { "registry" }, Err(problem));
     }
     report.note("registry", Outcome::Passed("it reads its storage".to_owned()));
+    for address in addresses {
+        report.add("address", alone(&Probe::new(address)).await);
+    }
     report.add("credentials", credentials(probe).await);
     report.add("permissions", rights(probe).await);
     report.add("paths", paths(probe).await);
     report.add("read latency", latency(probe, first).await);
     true
+}
+
+/// A client passes over an address that fails, so the other checks cannot see it.
+async fn alone(probe: &Probe<'_>) -> Result<Outcome, Problem> {
+    match probe.call(cheapest()).await {
+        Ok(_) => Ok(Outcome::Passed(format!("{} reads its storage", probe.urls()))),
+        Err(problem) => Err(Problem { seen: format!("{}: {}", probe.urls(), problem.seen), ..problem }),
+    }
 }
 
 fn tls(urls: &str) -> Outcome {

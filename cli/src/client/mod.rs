@@ -14,8 +14,10 @@ pub(crate) use profile::{Profile, variable};
 
 use crate::failure::{Exit, Failure};
 use owner::Owner;
+use profile::Setting;
 use registrar_client::RegistryClient;
 use registrar_server::DataPlace;
+use std::time::Duration;
 
 /// The registry that a command works on.
 pub(crate) enum Destination {
@@ -31,6 +33,25 @@ impl Destination {
                 Err(format!("{} is not a folder", folder.display()).into())
             }
             _ => self.open_or_create().await,
+        }
+    }
+
+    /// Opens each address alone, if there are several.
+    pub(crate) async fn open_each(&self) -> Result<Vec<RegistryClient>, Failure> {
+        let Self::Server(profile) = self else { return Ok(Vec::new()) };
+        let Some(urls) = profile.get(Setting::Url).filter(|urls| urls.contains(',')) else { return Ok(Vec::new()) };
+        let mut clients = Vec::new();
+        for url in urls.split(',') {
+            clients.push(Self::Server(profile.clone().with(Setting::Url, Some(url))).open().await?);
+        }
+        Ok(clients)
+    }
+
+    /// Returns how long one attempt of a request may take. Work on the data itself has no such limit.
+    pub(crate) fn timeout(&self) -> Result<Option<Duration>, Failure> {
+        match self {
+            Self::Server(profile) => network::timeout(profile).map(Some).map_err(|why| Exit::Usage.because(why)),
+            Self::Data(_) => Ok(None),
         }
     }
 

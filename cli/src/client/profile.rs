@@ -72,11 +72,13 @@ impl Setting {
 }
 
 /// The settings for one registry. It has no `Debug`, since it holds secrets.
+#[derive(Clone)]
 pub(crate) struct Profile {
     values: BTreeMap<Setting, String>,
     origin: ProfileOrigin,
 }
 
+#[derive(Clone)]
 enum ProfileOrigin {
     Environment { prefix: &'static str },
     File { name: String },

@@ -22,7 +22,9 @@ pub(crate) struct Doctor {
 impl Doctor {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let server = self.server.or_url(self.address);
-        let report = Box::pin(checkup::run(&server.open().await?, self.write)).await;
+        let destination = server.destination()?;
+        let (client, addresses) = (destination.open().await?, destination.open_each().await?);
+        let report = Box::pin(checkup::run(&client, &addresses, self.write)).await;
         server.output.show(&report.json(), &report.text())?;
         match report.checks.iter().find_map(|check| {
             if let Outcome::Failed(problem) = &check.outcome { Some((check.name, problem)) } else { None }
