@@ -5,7 +5,7 @@ use crate::flags::{ScopeFlags, level_parser};
 use crate::help::online;
 use clap::Args;
 use registrar_client::calls::Setting;
-use registrar_model::Level;
+use registrar_model::{Level, Policy};
 use serde_json::{Map, Value};
 
 #[derive(Debug, Args)]
@@ -31,6 +31,11 @@ impl Config {
 
 fn member(text: &str) -> Result<(String, Value), String> {
     let (name, value) = text.split_once('=').ok_or("not NAME=VALUE")?;
+    // A registry stores an unknown policy as none, so a typing error would remove the policy.
+    if name == "compatibilityPolicy" && !value.is_empty() && Policy::parse(value).is_none() {
+        let names: Vec<_> = Policy::ALL.iter().map(|policy| policy.name()).collect();
+        return Err(format!("the policy is not one of {}", names.join(", ")));
+    }
     let is_json = value.starts_with('{') || matches!(value, "true" | "false");
     Ok((
         name.to_owned(),

@@ -90,7 +90,7 @@ impl Keys {
                 let call = calls::revoke_key(checked_id(&id)?);
                 flags.open().await?.call(call).await?;
                 note(&format!("key {id} is revoked"));
-                Ok(())
+                output.show(&json!({"id": id, "revoked": true}), "")
             }
         }
     }

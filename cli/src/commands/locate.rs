@@ -1,7 +1,7 @@
 //! `registrar locate`: where a schema is registered.
 
 use crate::client::ServerFlags;
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 use crate::flags::values::{name, pair};
 use crate::help::online;
 use crate::sources::SubjectName;
@@ -43,7 +43,11 @@ impl Locate {
                 output.rows(&[client.schema(call).await?.json], [subject_column, version_column, ("ID", "id")])
             }
             (None, None) => {
-                let ids = client.call(calls::ids_of_guid(self.guid.unwrap_or_default())).await?;
+                let guid = self.guid.unwrap_or_default();
+                let ids = client.call(calls::ids_of_guid(&guid)).await?;
+                if ids.is_empty() {
+                    return Err(Exit::NotFound.because(format!("no schema has the guid {guid}")));
+                }
                 output.rows(&ids, [("CONTEXT", "context"), ("ID", "id")])
             }
         }

@@ -78,7 +78,7 @@ struct RuleFlags {
     #[arg(long, ignore_case = true, value_parser = ["error", "warn"])]
     level: Option<String>,
     /// Apply it only to these subjects; may be repeated
-    #[arg(long = "subject", value_name = "GLOB")]
+    #[arg(long = "subject", value_name = "GLOB", value_parser = name)]
     subjects: Vec<String>,
     /// Apply it only to this format; may be repeated
     #[arg(long = "schema-type", value_name = "TYPE", ignore_case = true, value_parser = ["avro", "json", "protobuf"])]

@@ -5,18 +5,20 @@ use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{Output, lines, note};
 use clap::Args;
+use http::StatusCode;
 use registrar_api::{Change, Changes};
 use registrar_client::{RegistryClient, Transport, Whole, calls};
 use registrar_model::{NamePattern, SubjectPattern, outcome_pattern};
 use registrar_server::Signals;
+use registrar_store::FeedCursor;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, sleep_until};
 
-/// How long the server may hold a request.
-const WAIT_SECONDS: u32 = 10;
+/// The longest time for which the server may hold a request.
+const WAIT_SECONDS: u64 = 10;
 /// The time between two requests to a server that answers at once, and after a failure.
 const POLL: Duration = Duration::from_secs(1);
 
@@ -30,7 +32,7 @@ pub(crate) struct Watch {
     #[arg(long, value_name = "FILE")]
     cursor_file: Option<PathBuf>,
     /// Where to begin if there is no saved cursor: now, oldest, or a cursor
-    #[arg(long, value_name = "PLACE", default_value = "now")]
+    #[arg(long, value_name = "PLACE", default_value = "now", value_parser = place)]
     from: String,
     /// Only changes of this subject; it may end with *, and may be repeated
     #[arg(long = "subject", value_name = "PATTERN", value_parser = SubjectPattern::parse)]
@@ -48,20 +50,23 @@ pub(crate) struct Watch {
 impl Watch {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
-        let client = self.flags.open().await?;
+        let destination = self.flags.destination()?;
+        let client = destination.open().await?;
+        // A request that is held for as long as the timeout would look like an outage.
+        let hold = destination.timeout()?.map_or(WAIT_SECONDS, |timeout| WAIT_SECONDS.min(timeout.as_secs() / 2));
         tokio::select! {
-            done = self.follow(&client) => done,
+            done = self.follow(&client, hold) => done,
             () = signals.wait() => Ok(()),
         }
     }
 
-    async fn follow(&self, client: &RegistryClient) -> Result<(), Failure> {
+    async fn follow(&self, client: &RegistryClient, hold: u64) -> Result<(), Failure> {
         let mut saved = self.cursor_file.as_deref().map(read_cursor).transpose()?.flatten();
         let mut after = saved.clone().or_else(|| Some(self.from.clone()).filter(|from| from != "oldest"));
         let (mut has_answered, mut is_down) = (false, false);
         loop {
-            let (began, wait) = (Instant::now(), (has_answered && !self.once).then_some(WAIT_SECONDS));
-            let page = match client.call(calls::changes(after.as_deref()).with_each("wait", wait).whole()).await {
+            let (began, wait) = (Instant::now(), (has_answered && !self.once).then_some(hold));
+            let page = match self.page(client, after.as_deref(), wait).await {
                 Err(failure) if failure.exit == Exit::Unavailable && wait.is_some() => {
                     if !std::mem::replace(&mut is_down, true) {
                         note(&format!("{failure}; trying again"));
@@ -90,6 +95,23 @@ impl Watch {
                 sleep_until(began + POLL).await;
             }
         }
+    }
+
+    async fn page(
+        &self,
+        client: &RegistryClient,
+        after: Option<&str>,
+        wait: Option<u64>,
+    ) -> Result<Whole<Changes>, Failure> {
+        let call = calls::changes(after).with_each("wait", wait).whole();
+        let response = client.respond(&call).await?;
+        client.read(&call, &response).map_err(|failure| match &self.cursor_file {
+            // The server's remedy does not work here, because a saved cursor takes precedence over --from.
+            Some(file) if response.status() == StatusCode::GONE && file.exists() => {
+                failure.exit.because(format!("{failure}; to get a new cursor, delete {}", file.display()))
+            }
+            _ => failure,
+        })
     }
 
     /// Prints one line for each change, also as JSON.
@@ -125,6 +147,12 @@ fn outcome(kind: &str) -> &str {
     kind.strip_prefix("registrar.").unwrap_or(kind)
 }
 
+/// The server reads an empty cursor, as from an unset variable, as the oldest change.
+fn place(text: &str) -> Result<String, &'static str> {
+    let is_known = matches!(text, "now" | "oldest") || FeedCursor::parse(text).is_some();
+    if is_known { Ok(text.to_owned()) } else { Err("not now, oldest or a cursor of the feed") }
+}
+
 /// `None` if the file does not exist yet. Any other content than a cursor is refused, so that no other file is overwritten.
 fn read_cursor(file: &Path) -> Result<Option<String>, String> {
     let text = match fs::read_to_string(file) {
@@ -132,7 +160,7 @@ fn read_cursor(file: &Path) -> Result<Option<String>, String> {
         read => read.map_err(|error| format!("cannot read {}: {error}", file.display()))?,
     };
     let cursor = text.trim();
-    if cursor.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-') {
+    if cursor.is_empty() || FeedCursor::parse(cursor).is_some() {
         Ok(Some(cursor.to_owned()).filter(|cursor| !cursor.is_empty()))
     } else {
         Err(format!("{} holds no cursor", file.display()))

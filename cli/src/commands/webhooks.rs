@@ -3,6 +3,7 @@
 use super::watch::describe;
 use crate::client::ClientFlags;
 use crate::failure::Failure;
+use crate::flags::values::name;
 use crate::help::online;
 use crate::output::{Output, date_time, lines, note, plain, table};
 use clap::{Args, Subcommand};
@@ -28,18 +29,21 @@ enum WebhooksCommand {
     #[command(after_help = online(&["registrar webhooks dead-letters chat"]))]
     DeadLetters {
         /// Name of the webhook
+        #[arg(value_parser = name)]
         name: String,
     },
     /// Send the dead letters again, and resume a paused or stopped webhook
     #[command(after_help = online(&["registrar webhooks resend chat"]))]
     Resend {
         /// Name of the webhook
+        #[arg(value_parser = name)]
         name: String,
     },
     /// Delete the dead letters and the progress of a webhook
     #[command(after_help = online(&["registrar webhooks forget chat"]))]
     Forget {
         /// Name of the webhook
+        #[arg(value_parser = name)]
         name: String,
     },
 }
@@ -58,12 +62,12 @@ impl Webhooks {
             WebhooksCommand::Resend { name } => {
                 client.call(calls::resend_webhook(&name)).await?;
                 note(&format!("webhook {name} will send again"));
-                Ok(())
+                output.show(&json!({"name": name, "resending": true}), "")
             }
             WebhooksCommand::Forget { name } => {
                 client.call(calls::forget_webhook(&name)).await?;
                 note(&format!("webhook {name} is forgotten"));
-                Ok(())
+                output.show(&json!({"name": name, "forgotten": true}), "")
             }
         }
     }

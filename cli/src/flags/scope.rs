@@ -38,6 +38,7 @@ impl ScopeFlags {
             let call = calls::set(setting, scope, change).flag("force", force);
             let response = client.respond(&call).await?;
             client.read(&call, &response)?;
+            refuse_ignored(call.body.as_ref(), response.body())?;
             for warning in response.headers().get_all(WARNING).iter().filter_map(|value| value.to_str().ok()) {
                 note(&format!("warning: {}", warning.split('"').nth(1).unwrap_or(warning)));
             }
@@ -46,6 +47,22 @@ impl ScopeFlags {
         let names = answer.as_object().ok_or("the response is not an object; check the URL")?.keys();
         self.server.output.show(&answer, &facts(&answer, names.map(String::as_str)))
     }
+}
+
+/// A registry skips the options that it does not know, and repeats the others in its response. An empty value removes an option.
+fn refuse_ignored(sent: Option<&Value>, response: &[u8]) -> Result<(), Failure> {
+    let (Some(Value::Object(sent)), Ok(Value::Object(repeated))) = (sent, serde_json::from_slice(response)) else {
+        return Ok(());
+    };
+    let is_ignored = |&(name, value): &(&String, &Value)| {
+        !matches!(name.as_str(), "compatibility" | "mode") && value.as_str() != Some("") && !repeated.contains_key(name)
+    };
+    let ignored: Vec<_> = sent.iter().filter(is_ignored).map(|(name, _)| name.as_str()).collect();
+    if ignored.is_empty() {
+        return Ok(());
+    }
+    let others = if ignored.len() < sent.len() { "; the other options are set" } else { "" };
+    Err(Exit::Usage.because(format!("the registry has ignored {}, so check the spelling{others}", ignored.join(", "))))
 }
 
 /// Reads the setting that holds for a subject. Older registries ignore `defaultToGlobal`.

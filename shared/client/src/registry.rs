@@ -5,7 +5,7 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::header::{ACCEPT, CONTENT_TYPE};
 use http::{Method, Request, Response, StatusCode};
-use registrar_api::ErrorBody;
+use registrar_api::{ErrorBody, ErrorCode};
 use registrar_net::ViaProxy;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -89,8 +89,12 @@ impl Transport for RegistryClient {
             return needs_registrar(path, response);
         }
         let status = response.status();
+        let error = serde_json::from_slice::<ErrorBody>(response.body()).ok();
+        let code = error.and_then(|error| ErrorCode::from_number(error.error_code));
         let exit = match status.as_u16() {
             401 | 403 => Exit::Denied,
+            404 if code == Some(ErrorCode::FeedOff) => Exit::NeedsRegistrar,
+            422 if code == Some(ErrorCode::ContentRuleBroken) => Exit::Finding,
             404 if !is_unknown_route(response) => Exit::NotFound,
             409 => Exit::Finding,
             408 | 429 | 500.. => Exit::Unavailable,

@@ -76,6 +76,9 @@ pub struct SubjectPattern {
 impl SubjectPattern {
     /// Reads a subject that may end with `*`.
     pub fn parse(text: &str) -> Result<Self, String> {
+        if text.is_empty() {
+            return Err("it is empty, so no subject would match".to_owned());
+        }
         let name = text.strip_prefix(":.:");
         let names = NamePattern::parse(name.unwrap_or(text)).ok_or("it has a * that is not at its end")?;
         Ok(Self { names, names_default_context: name.is_some() })
