@@ -101,7 +101,7 @@ def test_a_url_that_ends_in_a_context_is_refused(source, target):
     source.set_mode(":.c:", "READONLY")
     narrow_source, narrow_target = (Registry(one.url + "/contexts/.c") for one in (source, target))
     for words in (("import", target, "--from", narrow_source.url), ("import", narrow_target, "--from", source.url),
-                  ("export", narrow_source, "--bundle", "bundle")):
+                  ("import", target, "--from", f"{narrow_source.url},{source.url}"), ("export", narrow_source, "--bundle", "bundle")):
         assert "hides the default context" in run(*words, status=2).notes
     assert target.versions() == {} and target.must("GET", "/mode") == {"mode": "READWRITE"}
 

@@ -17,6 +17,13 @@ const GLOBAL: &str = ".__GLOBAL";
 pub struct ContextName(Cow<'static, str>);
 
 impl ContextName {
+    /// Returns whether the URL of a registry ends in a context. Behind it, that context answers for the default one and for the top
+    /// level.
+    pub fn ends_url(url: &str) -> bool {
+        let last = url.trim_end_matches('/').rsplit_once("/contexts/");
+        last.is_some_and(|(_, last)| !last.contains('/') && !matches!(last, "." | ":.:"))
+    }
+
     /// The context of a subject without a context in its text.
     pub fn default_context() -> Self {
         Self(".".into())

@@ -103,10 +103,9 @@ impl Api {
         self.name.contains("/apis/ccompat/")
     }
 
-    /// Refuses a URL that ends in a context. Behind it, that context answers for the default one and for the top level.
+    /// Refuses a URL that ends in a context.
     pub(crate) fn require_whole(&self) -> Result<(), Failure> {
-        let last = self.name.trim_end_matches('/').rsplit_once("/contexts/").map(|(_, last)| last);
-        if last.is_none_or(|last| last.contains('/') || matches!(last, "." | ":.:")) {
+        if !self.name.split(',').any(ContextName::ends_url) {
             return Ok(());
         }
         Err(Exit::Usage.because(format!(

@@ -1,5 +1,6 @@
 //! The addresses to which the operator lets exporters send requests.
 
+use registrar_model::ContextName;
 use registrar_store::ExporterItem;
 
 /// The setting with the addresses of the destination, with commas between.
@@ -47,6 +48,11 @@ impl Destinations {
             Err(format!("{name} is not listed in REGISTRAR_EXPORTER_DESTINATIONS (on AWS, ExporterDestinations)"))
         };
         urls(destination).try_for_each(|url| demand(EXPORTER_URL, url))?;
+        if urls(destination).any(ContextName::ends_url) {
+            return Err(format!(
+                "{EXPORTER_URL} ends in a context, behind which subjects have other names; remove `/contexts/` and what follows, and name the context with contextType CUSTOM (--to-context)"
+            ));
+        }
         // The token URL is requested as it is written, so it cannot be a list. Some servers need a slash at its end.
         token_url.map_or(Ok(()), |url| demand(EXPORTER_TOKEN_URL, url.strip_suffix('/').unwrap_or(url)))?;
         Ok(urls(destination).collect())
