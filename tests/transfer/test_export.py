@@ -53,7 +53,8 @@ def test_a_bundle_is_as_documented_and_no_damage_passes(rich, target):
         (body.replace(b'"id":900', b'"id":800') + last, "key", "the checksum is wrong"),
         (body, "key", "cut off"),
         (body.replace(lines[3], b"") + last, "key", "added, removed or moved"),
-        (b"", "key", "line 1"),
+        (b"", "key", "the bundle is empty"),
+        (body.replace(lines[0], b"") + last, "key", "line 1"),
         (body + json.dumps(trailer).encode(), "key", "not signed"),
         (body + last, "other", "does not match the key"),
     ]:

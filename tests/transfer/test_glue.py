@@ -80,3 +80,29 @@ def test_a_suffix_gives_the_names_of_confluent_and_a_checkpoint_is_reported(targ
     assert target.must("GET", "/config/orders-value") == {"compatibilityLevel": "FULL_TRANSITIVE"}
     assert [row["subject"] for row in csv.DictReader(Path("ids.csv").read_text().splitlines())] == ["orders-value"]
     assert "orders-value: Glue compares new versions only with those from 2 on" in json.dumps(done.answer) + done.notes
+
+
+def test_the_id_table_keeps_the_rows_of_schemas_that_a_later_import_does_not_see(target):
+    names = ["orders", "left out", "deleted in Glue", "purged"]
+
+    def glue(call):
+        name = call.body.get("SchemaId", {}).get("SchemaName")
+        return 200, {
+            "ListSchemas": {"Schemas": [{"SchemaName": one} for one in names]},
+            "GetSchema": {"Compatibility": "FULL", "DataFormat": "AVRO", "Description": "ours" if name == "orders" else ""},
+            "ListSchemaVersions": {"Schemas": [{"VersionNumber": 1, "Status": "AVAILABLE", "SchemaVersionId": f"uuid of {name}"}]},
+            "GetSchemaVersion": {"SchemaDefinition": '"int"'},
+        }[call.headers["X-Amz-Target"].removeprefix("AWSGlue.")]
+
+    def rows():
+        return {row["subject"]: row for row in csv.DictReader(Path("ids.csv").read_text().splitlines())}
+
+    env = {"AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_REGION": REGION, "AWS_EC2_METADATA_DISABLED": "true",
+           "AWS_ENDPOINT_URL_GLUE": Front(None, glue).url}
+    run("import", target, "--from-glue", "shop", "--id-table", "ids.csv", env=env)
+    first = rows()
+    del names[2:]
+    target.purge("/subjects/purged")
+    ended = run("import", target, "--from-glue", "shop", "--id-table", "ids.csv", "--only", "orders", env=env)
+    assert len(first) == 4 and rows() == without(first, "purged") and "1 rows leave the id table" in ended.notes
+    assert ended.answer["notCopied"] == {"descriptions": 1}

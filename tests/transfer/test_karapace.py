@@ -54,18 +54,21 @@ def test_an_id_keeps_its_text_if_one_of_its_subjects_keeps_its_configuration(tar
     assert found(target, "sorted", SORTED) == [1, 1]
 
 
-@pytest.mark.parametrize("health", [(200, {"karapace_version": "6.2.0"}), (404, "Not Found"), (401, {})])
+@pytest.mark.parametrize("health", [(200, {"karapace_version": "6.2.0"}), (404, "Not Found"), (401, {}), (403, b"<html>"), (500, {}), None])
 def test_the_health_check_names_karapace_or_the_doubt_is_named(source, target, health):
     for subject, (_, text) in TEXTS.items():
         source.register(subject, text, schemaType="JSON")
 
     def answer(call):
         if call.path == "/_health":
+            if not health:
+                raise ConnectionAbortedError
             return health
         if call.path.startswith(("/x/", "/contexts", "/schemas?")):
             return 404, "Not Found"
         status, body = call.forward()
         return status, without(body, "guid") if isinstance(body, dict) else body
 
-    notes = run("import", target, "--from", Front(source, answer).url).notes
-    assert finds_any_order(target) == (DOUBT not in notes) == (health[0] == 200)
+    notes = run("import", target, "--from", Front(source, answer).url, env={"SOURCE_REGISTRAR_CLIENT_RETRIES": "0"}).notes
+    assert finds_any_order(target) == (DOUBT not in notes) == ("karapace_version" in str(health))
+    assert ("/_health does not tell" in notes) == (not health)

@@ -37,6 +37,13 @@ pub(crate) fn tidy(config: &Value) -> Value {
     MEMBERS.into_iter().filter_map(member).collect()
 }
 
+/// Returns the names of the members that are set, and that [`tidy`] drops. A record of a topic repeats its `subject`.
+pub(crate) fn unknown_members(config: &Value) -> Vec<String> {
+    let is_known = |name: &str| MEMBERS.contains(&name) || [LEVEL_IN_REQUESTS, "subject"].contains(&name);
+    let members = config.as_object().into_iter().flatten();
+    members.filter(|(name, value)| !is_known(name) && !value.is_null()).map(|(name, _)| name.clone()).collect()
+}
+
 /// Returns the body of the PUT that replaces a configuration with this one.
 pub(crate) fn request(config: &Value) -> Value {
     MEMBERS

@@ -62,6 +62,7 @@ impl Export {
         let mut inventory = Box::pin(server::read_without(api, &also, &|_| false, reading)).await?;
         Box::pin(server_entries::read_source(api, &mut inventory, &|_| false, self.complete)).await?;
         inventory.entries.extend(access);
+        inventory.leave_out_unknown_members();
         if let Some(path) = &self.folder {
             folder::write(&inventory, path, self.replace)?;
         }

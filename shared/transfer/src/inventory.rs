@@ -1,5 +1,6 @@
 //! All that a registry holds, whatever it was read from.
 
+use crate::config;
 use crate::entries::{EntryKey, EntryKind};
 use crate::sources::catalog::Catalog;
 use crate::version::{StoredVersion, VersionKey};
@@ -51,6 +52,8 @@ pub(crate) struct Inventory {
     pub(crate) entries: BTreeMap<EntryKey, Value>,
     /// How many things of each kind the source has and this inventory lacks.
     pub(crate) left_out: BTreeMap<String, u64>,
+    /// By scope, the members of its configuration that this release does not know, and that `settings` lacks.
+    pub(crate) unknown_members: BTreeMap<Subject, Vec<String>>,
     /// What a registrar has told of its whole table; `None` for any other source.
     pub(crate) catalog: Option<Catalog>,
     /// The scopes that the reader has skipped.
@@ -79,6 +82,23 @@ impl Inventory {
     pub(crate) fn leave_out(&mut self, what: &str, count: impl TryInto<u64>) {
         if let Ok(count @ 1..) = count.try_into() {
             *self.left_out.entry(what.to_owned()).or_default() += count;
+        }
+    }
+
+    /// Replaces the unknown members of a scope's configuration.
+    pub(crate) fn set_unknown_members(&mut self, scope: &Subject, names: Vec<String>) {
+        if names.is_empty() {
+            self.unknown_members.remove(scope);
+        } else {
+            self.unknown_members.insert(scope.clone(), names);
+        }
+    }
+
+    /// Names and counts the unknown members of configurations. Their values may be sensitive.
+    pub(crate) fn leave_out_unknown_members(&mut self) {
+        for (scope, names) in std::mem::take(&mut self.unknown_members) {
+            self.leave_out("unknown members of configurations", names.len());
+            self.notes.insert(format!("the configuration of {} loses its unknown members {names:?}", shown(&scope)));
         }
     }
 
@@ -115,7 +135,8 @@ impl Inventory {
             return Err(format!("{value} is not valid as the {} of {}", kind.name(), shown(&scope)));
         }
         if kind == SettingKind::Config {
-            value = crate::config::tidy(&value);
+            self.set_unknown_members(&scope, config::unknown_members(&value));
+            value = config::tidy(&value);
         }
         value.sort_all_objects();
         self.settings.insert((kind, scope), value);

@@ -1,7 +1,7 @@
 //! What must hold within one inventory: an id has one content, references resolve, texts are schemas.
 
 use crate::finding::Finding;
-use crate::inventory::Inventory;
+use crate::inventory::{Inventory, shown};
 use crate::order::waves;
 use crate::version::VersionKey;
 use registrar_formats::{NamedText, Schema, Strictness};
@@ -10,6 +10,9 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// The end of the finding about a reference to a version that does not exist.
 pub(crate) const MISSING: &str = "which is missing";
+/// The end of the finding about a reference to the latest version. A registry stores a number instead, and a copy cannot know which.
+pub(crate) const UNFIXED: &str = "which means the latest; write the number of a version instead";
+const LATEST: i64 = -1;
 /// The end of the finding about a version whose references lead into a circle.
 pub(crate) const CIRCULAR: &str = "has circular references";
 
@@ -28,8 +31,16 @@ pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
         if SchemaId::new(version.id.into()).is_none() || Version::new(key.number.into()).is_none() {
             found("id", format!("or its id {} is out of range", version.id));
         }
-        for target in version.content.targets(key).filter(|target| !inventory.versions.contains_key(target)) {
-            found("reference", format!("refers to {target}, {MISSING}"));
+        for reference in &version.content.references {
+            let target = reference.target(key.subject.context());
+            if !inventory.versions.contains_key(&target) {
+                // The target has 0 for a number that no version can have.
+                let end = if reference.version == LATEST { UNFIXED } else { MISSING };
+                found(
+                    "reference",
+                    format!("refers to {} version {}, {end}", shown(&target.subject), reference.version),
+                );
+            }
         }
         if !ordered.contains(key) {
             found("reference", CIRCULAR.to_owned());

@@ -178,8 +178,8 @@ async fn watch(
 async fn follow(session: &mut Session<'_>, note: Note, is_last: bool) -> Result<Round, Failure> {
     let mut round = session.read(is_last).await?;
     session.check_range(&round).await?;
-    let changes = round.plan.changes();
-    session.write(&mut round).await?;
+    let planned = round.plan.changes();
+    let changes = planned.saturating_sub(session.write(&mut round).await?);
     if changes > 0 {
         note(&format!("changes copied: {changes}"));
     }

@@ -3,7 +3,7 @@
 use super::journal::Journal;
 use super::preflight::ImportPlan;
 use super::reservation;
-use crate::api::{Api, all_versions};
+use crate::api::{Api, all_versions, is_refusal};
 use crate::inventory::{IMPORT, Inventory, scope_of, shown};
 use http::StatusCode;
 use registrar_api::Mode;
@@ -77,8 +77,13 @@ pub(super) async fn check_support(api: &Api) -> Result<(), Failure> {
     Ok(())
 }
 
-pub(super) async fn set(api: &Api, scope: &Subject, mode: &str) -> Result<(), Failure> {
+async fn set(api: &Api, scope: &Subject, mode: &str) -> Result<(), Failure> {
     api.change(calls::set(Setting::Mode, scope, json!({ "mode": mode }))).await
+}
+
+/// Sets a mode of the source, and returns the reason if the target refuses it.
+pub(super) async fn offer(api: &Api, scope: &Subject, mode: &str) -> Result<Option<String>, Failure> {
+    api.attempt(calls::set(Setting::Mode, scope, json!({ "mode": mode })), is_refusal).await
 }
 
 /// Gives a subject its old mode, unless another writer has set one.

@@ -7,7 +7,7 @@ use crate::config;
 use crate::finding::Finding;
 use crate::inventory::{IMPORT, Inventory, LEVEL, SettingKey, SettingKind, scope_of};
 use crate::order::waves;
-use crate::soundness::{CIRCULAR, MISSING};
+use crate::soundness::{CIRCULAR, MISSING, UNFIXED};
 use crate::version::{StoredVersion, VersionKey};
 use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
@@ -57,7 +57,7 @@ impl ImportPlan {
     pub(super) fn is_blocked(&self) -> bool {
         let is_local = |conflict: &Finding| {
             conflict.kind == "text"
-                || [IN_CONFLICT, MISSING, CIRCULAR].iter().any(|end| conflict.message.ends_with(end))
+                || [IN_CONFLICT, MISSING, UNFIXED, CIRCULAR].iter().any(|end| conflict.message.ends_with(end))
         };
         !self.conflicts.iter().all(is_local)
     }
@@ -373,7 +373,7 @@ fn associations(inventory: &Inventory) -> HashMap<(&Value, &Value), (&Subject, &
 }
 
 /// Returns the scopes whose settings may hold for one of the subjects.
-fn scopes_around(subjects: BTreeSet<&Subject>) -> BTreeSet<Subject> {
+pub(super) fn scopes_around(subjects: BTreeSet<&Subject>) -> BTreeSet<Subject> {
     subjects
         .into_iter()
         .flat_map(|one| [one.clone(), scope_of(one.context()), scope_of(&ContextName::global())])

@@ -28,6 +28,7 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     source
         .settings
         .retain(|(kind, scope), _| if *kind == SettingKind::Context { &contexts } else { &chosen }.contains(scope));
+    source.unknown_members.retain(|scope, _| chosen.contains(scope));
     let deks = source.entries_of(EntryKind::Dek).filter(|(key, _)| chosen.contains(&key.scope));
     let mut kept: BTreeSet<_> = deks.map(|(_, dek)| EntryKey::kek_of(dek)).collect();
     kept.extend(named_keks(source).into_iter().map(|(_, name)| EntryKey::of_registry(EntryKind::Kek, name)));

@@ -3,7 +3,7 @@
 use super::entry_plan::{self, EntryPlan};
 use super::following::Following;
 use super::journal::{Journal, JournalFile, Mark};
-use super::preflight::{ImportPlan, Preflight};
+use super::preflight::{ImportPlan, Preflight, scopes_around};
 use super::report::Comparison;
 use super::source::{Source, Wanted};
 use super::{ImportOptions, PlanSummary, id_table, modes, reservation, selection, texts, writer};
@@ -41,6 +41,8 @@ pub(super) struct Session<'a> {
     written: usize,
     /// What the target has refused in the last round.
     refused: Vec<Finding>,
+    /// The scopes whose mode holds for a setting that the target has refused in the last round.
+    unsettled: BTreeSet<Subject>,
     /// The KEKs and DEKs that the source has had in any round.
     keys: BTreeSet<EntryKey>,
     following: Following,
@@ -69,6 +71,7 @@ impl<'a> Session<'a> {
             said: BTreeSet::new(),
             written: 0,
             refused: Vec::new(),
+            unsettled: BTreeSet::new(),
             keys: BTreeSet::new(),
             following: Following::default(),
             is_between: false,
@@ -180,7 +183,8 @@ impl<'a> Session<'a> {
             .map_err(|why| Exit::Usage.because(why))
     }
 
-    pub(super) async fn write(&mut self, round: &mut Round) -> Result<(), Failure> {
+    /// Returns how many changes of the plan the target has refused.
+    pub(super) async fn write(&mut self, round: &mut Round) -> Result<usize, Failure> {
         let removes = !round.plan.removals.is_empty() || !round.plan.dissociations.is_empty();
         if removes && round.wanted.inventory.versions.is_empty() {
             return Err("the source shows no schema at all, so nothing is deleted on the target".into());
@@ -207,10 +211,15 @@ impl<'a> Session<'a> {
         // A consumer that finds a schema must find its DEK, and an alias of the settings would lead a DEK elsewhere.
         let source = &round.wanted.inventory;
         self.refused = Box::pin(round.entries.write(&self.api, source, &[EntryKind::Kek, EntryKind::Dek])).await?;
-        let refused = Box::pin(writer::write(&self.api, &round.plan, source)).await?;
-        self.written += round.plan.writes.len() + round.plan.undeletes.len() - refused.len();
-        self.refused.extend(refused);
-        if self.options.watch.is_some() { self.end_round(round).await } else { Ok(()) }
+        let writer::Refused { versions, settings } = Box::pin(writer::write(&self.api, &round.plan, source)).await?;
+        self.written += round.plan.writes.len() + round.plan.undeletes.len() - versions.len();
+        self.unsettled = scopes_around(settings.iter().map(|finding| &finding.subject).collect());
+        let count = versions.len() + settings.len();
+        self.refused.extend(versions.into_iter().chain(settings));
+        if self.options.watch.is_some() {
+            self.end_round(round).await?;
+        }
+        Ok(count)
     }
 
     /// Notes what a round of a watch has left, so that the next one can tell the changes of another writer.
@@ -259,21 +268,7 @@ impl<'a> Session<'a> {
         reservation::raise_counters(api, source, &target, &failed).await?;
         // These wait for the end of a watch, since the source may remove them. A read-only mode would refuse them.
         let mut refused = Box::pin(entries.write(api, source, &[EntryKind::Draft, EntryKind::Rule])).await?;
-        // A context that stands for its subjects must stay in IMPORT until they have their own modes.
-        let final_modes = plan.modes.iter().filter_map(|scope| Some((scope, source.own_mode(scope)?)));
-        let (of_contexts, of_subjects): (Vec<_>, Vec<_>) = final_modes.partition(|(scope, _)| scope.is_context());
-        let set = async |(scope, mode)| {
-            let is_switch =
-                mode == IMPORT && target.mode(scope) != IMPORT && !plan.opens(scope) && !plan.forced.contains(scope);
-            if is_switch && target.has_versions(scope) {
-                modes::force(api, scope).await
-            } else if is_switch {
-                modes::switch(api, scope).await
-            } else {
-                modes::set(api, scope, mode).await
-            }
-        };
-        api.workers.in_waves("setting modes", vec![of_subjects, of_contexts], set).await?;
+        refused.extend(Box::pin(self.set_modes(source, &target, &plan)).await?);
         let (staying, leaving): (Vec<_>, _) =
             self.journal.held().into_iter().partition(|one| source.own_mode(one) == Some(IMPORT));
         modes::release(api, &mut self.journal, &leaving).await?;
@@ -313,6 +308,35 @@ impl<'a> Session<'a> {
         Ok(comparison)
     }
 
+    /// Gives the scopes the modes of the source, and returns those that they do not get.
+    async fn set_modes(
+        &self,
+        source: &Inventory,
+        target: &Inventory,
+        plan: &ImportPlan,
+    ) -> Result<Vec<Finding>, Failure> {
+        let api = &self.api;
+        // A context that stands for its subjects must stay in IMPORT until they have their own modes.
+        let final_modes = plan.modes.iter().filter_map(|scope| Some((scope, source.own_mode(scope)?)));
+        let (of_contexts, of_subjects): (Vec<_>, Vec<_>) = final_modes.partition(|(scope, _)| scope.is_context());
+        let set = async |(scope, mode): (&Subject, &str)| {
+            let is_switch =
+                mode == IMPORT && target.mode(scope) != IMPORT && !plan.opens(scope) && !plan.forced.contains(scope);
+            let why = if is_switch && target.has_versions(scope) {
+                modes::force(api, scope).await.map(|()| None)
+            } else if is_switch {
+                modes::switch(api, scope).await.map(|()| None)
+            } else if mode.starts_with("READONLY") && self.unsettled.contains(scope) {
+                Ok(Some(format!("{mode} is not set, since a second import could then not write the refused setting")))
+            } else {
+                modes::offer(api, scope, mode).await
+            };
+            Ok(why?.map(|why| Finding::new(SettingKind::Mode.name(), scope, why)))
+        };
+        let refused = api.workers.in_waves("setting modes", vec![of_subjects, of_contexts], set).await?;
+        Ok(refused.into_iter().flatten().collect())
+    }
+
     /// A watch destroys no key, but one that was deleted to make data unreadable must not live on unnoticed.
     fn removed_keys(&self, source: &Inventory) -> Vec<Finding> {
         let removed = self.keys.iter().filter(|key| !source.hides_keks && !source.entries.contains_key(key));
@@ -332,7 +356,10 @@ impl<'a> Session<'a> {
 
     fn write_id_table(&mut self, wanted: &Wanted, target: &Inventory) -> Result<(), Failure> {
         let (Some(path), Some(uuids)) = (&self.source.id_table, &wanted.uuids) else { return Ok(()) };
-        let (table, notes) = id_table::rows(uuids, &self.options.mapping, &wanted.inventory, target);
+        let (mut table, mut notes) = id_table::rows(uuids, &self.options.mapping, &wanted.inventory, target);
+        if path.is_file() {
+            notes.extend(id_table::keep_earlier(&mut table, &files::read(path)?, target));
+        }
         files::replace(path, &table)?;
         self.say_once(notes);
         Ok(())

@@ -82,7 +82,9 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
             } else if round == ROUNDS {
                 break;
             } else if plan.removals.is_empty() {
-                refused.extend(Box::pin(writer::write(self.target, &plan, &source)).await?);
+                let writer::Refused { versions, settings } =
+                    Box::pin(writer::write(self.target, &plan, &source)).await?;
+                refused.extend(versions.into_iter().chain(settings));
             } else {
                 writer::remove(self.target, &plan, &target).await?;
             }

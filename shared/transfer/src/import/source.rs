@@ -142,8 +142,7 @@ impl Source {
                 let whole = Box::pin(read_server(api, also, options, with_entries));
                 let mut inventory = following.source(api, options, with_entries, whole).await?;
                 if says_karapace.is_none() {
-                    let may_be = inventory.catalog.is_none() && !server::has_guids(&inventory) && !api.is_apicurio();
-                    *says_karapace = Some(may_be && api.says_karapace().await?);
+                    *says_karapace = Some(is_named_karapace(api, &mut inventory).await);
                 }
                 inventory.is_karapace = says_karapace.filter(|&says| says);
                 // A list that changes between its pages can miss a subject, which a watch must not take for a delete.
@@ -170,6 +169,8 @@ impl Source {
         let is_doubtful = uuids.is_none() && !sorts_keys && texts::may_sort_keys(&inventory);
         let top = inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
         let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
+        inventory.unknown_members.retain(|scope, _| !mapping.skips(scope));
+        inventory.leave_out_unknown_members();
         let mut inventory = mapping.apply(inventory)?;
         drop_wide_import_modes(&mut inventory);
         if sorts_keys {
@@ -203,6 +204,17 @@ async fn read_server(
     }
     inventory.entries.extend(access);
     Ok(inventory)
+}
+
+/// Returns whether the health check names Karapace. A gateway may drop the request, and the texts must then tell.
+async fn is_named_karapace(api: &Api, inventory: &mut Inventory) -> bool {
+    if inventory.catalog.is_some() || server::has_guids(inventory) || api.is_apicurio() {
+        return false;
+    }
+    api.says_karapace().await.unwrap_or_else(|failure| {
+        inventory.notes.insert(format!("/_health does not tell whether the source is Karapace: {failure}"));
+        false
+    })
 }
 
 /// Leaves out what a complete bundle has beyond an ordinary one.

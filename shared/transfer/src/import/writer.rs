@@ -2,7 +2,7 @@
 
 use super::modes;
 use super::preflight::ImportPlan;
-use crate::api::{Api, is_odd_schema, soft_delete};
+use crate::api::{Api, is_odd_schema, is_refusal, soft_delete};
 use crate::config;
 use crate::entries::{EntryKey, members, text};
 use crate::finding::Finding;
@@ -45,12 +45,18 @@ pub(super) async fn can_undelete(api: &Api, key: &VersionKey) -> Result<bool, Fa
     Ok(api.find_if_supported(calls::state(shown(&key.subject), key.number).flag("deleted", true)).await?.is_some())
 }
 
-/// Writes versions and settings. Returns the versions that the target refuses for their text, which do not stop the others.
+/// What a target has refused, with one finding for each version or setting.
+pub(super) struct Refused {
+    pub(super) versions: Vec<Finding>,
+    pub(super) settings: Vec<Finding>,
+}
+
+/// Writes versions and settings. A version that the target refuses for its text, or a setting that it refuses, does not stop the others.
 ///
 /// Soft deletes follow all versions, because a new version drops a soft-deleted one with its id (rest-api.md §6.1 C15). But a
 /// version with a live referrer can only be deleted before that referrer is written. Settings come last: an alias hides its subject.
 /// A state follows its version at once, since only a live version takes one.
-pub(super) async fn write(api: &Api, plan: &ImportPlan, source: &Inventory) -> Result<Vec<Finding>, Failure> {
+pub(super) async fn write(api: &Api, plan: &ImportPlan, source: &Inventory) -> Result<Refused, Failure> {
     api.workers.each("switching", &plan.switches, async |scope| modes::open(api, plan, scope).await).await?;
     let live = source.versions.iter().filter(|(_, version)| !version.deleted);
     let early: BTreeSet<_> = live
@@ -88,8 +94,14 @@ pub(super) async fn write(api: &Api, plan: &ImportPlan, source: &Inventory) -> R
     let late = only(waves.iter().rev(), |key| plan.soft_deletes.contains(key) && !early.contains(key));
     api.workers.in_waves("soft-deleting", late, async |key| write_deletion(api, source, key).await).await?;
     let by_kind = plan.settings.chunk_by(|left, right| left.0 == right.0).map(|keys| keys.iter().collect()).collect();
-    api.workers.in_waves("configuring", by_kind, async |key| write_setting(api, key, source).await).await?;
-    Ok(refused.into_iter().flatten().collect())
+    let configure = async |key: &SettingKey| {
+        Ok(write_setting(api, key, source).await?.map(|why| Finding::new(key.0.name(), &key.1, why)))
+    };
+    let settings = api.workers.in_waves("configuring", by_kind, configure).await?;
+    Ok(Refused {
+        versions: refused.into_iter().flatten().collect(),
+        settings: settings.into_iter().flatten().collect(),
+    })
 }
 
 fn history<'a>(source: &'a Inventory, key: &VersionKey) -> Option<&'a Value> {
@@ -152,24 +164,35 @@ struct Registered {
     id: u32,
 }
 
-/// Modes are written elsewhere, and of the other settings a plan removes only configurations.
-async fn write_setting(api: &Api, (kind, scope): &SettingKey, source: &Inventory) -> Result<(), Failure> {
+/// Returns the reason if the target refuses the value. Modes are written elsewhere, and of the other settings a plan removes only
+/// configurations.
+async fn write_setting(api: &Api, (kind, scope): &SettingKey, source: &Inventory) -> Result<Option<String>, Failure> {
     match (kind, source.setting(*kind, scope)) {
-        (_, None) => api.change_if_present(calls::reset(Setting::Config, scope)).await,
+        (_, None) => api.change_if_present(calls::reset(Setting::Config, scope)).await.map(|()| None),
         (SettingKind::Context, Some(record)) => {
             let body = json!({ "name": scope.context().as_str(), "description": record["description"] });
             // A version creates its context, also in a registry that lacks the call.
             let exists =
                 api.list(calls::contexts()).await?.is_some_and(|names| names.iter().any(|name| body["name"] == *name));
-            if exists && body["description"].is_null() { Ok(()) } else { api.change(calls::create_context(body)).await }
+            if exists && body["description"].is_null() {
+                Ok(None)
+            } else {
+                api.attempt(calls::create_context(body), is_refusal).await
+            }
         }
         (_, Some(Value::Array(associations))) => associate(api, scope, associations, source).await,
-        (_, Some(config)) => api.change(calls::set(Setting::Config, scope, config::request(config))).await,
+        (_, Some(config)) => api.attempt(calls::set(Setting::Config, scope, config::request(config)), is_refusal).await,
     }
 }
 
 /// Uses the call that creates: unlike an upsert, it never changes an association of the target.
-async fn associate(api: &Api, subject: &Subject, associations: &[Value], source: &Inventory) -> Result<(), Failure> {
+async fn associate(
+    api: &Api,
+    subject: &Subject,
+    associations: &[Value],
+    source: &Inventory,
+) -> Result<Option<String>, Failure> {
+    let mut reasons = Vec::new();
     for one in associations {
         let mut body: Value = ["resourceId", "resourceName", "resourceNamespace", "resourceType"]
             .into_iter()
@@ -180,7 +203,8 @@ async fn associate(api: &Api, subject: &Subject, associations: &[Value], source:
             Some(history) => calls::restore(json!({ "part": "association", "history": history, "value": body })),
             None => calls::associate(body),
         };
-        api.change(call).await?;
+        let why = api.attempt(call, is_refusal).await?;
+        reasons.extend(why.map(|why| format!("the resource {}: {why}", one["resourceId"])));
     }
-    Ok(())
+    Ok((!reasons.is_empty()).then(|| reasons.join("; ")))
 }

@@ -68,6 +68,9 @@ pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
 
 /// Reads a bundle. With a public key it must be signed by that key.
 pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, String> {
+    if text.is_empty() {
+        return Err("the bundle is empty".to_owned());
+    }
     if !matches!(text.lines().next(), Some(HEADER | HEADER_WITH_ENTRIES)) {
         return Err(format!("line 1 is neither {HEADER} nor {HEADER_WITH_ENTRIES}{}", foreign(text)));
     }

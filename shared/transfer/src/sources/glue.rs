@@ -42,6 +42,7 @@ async fn read_schema(
     let schema = glue.call("AWSGlue.GetSchema", &request).await?;
     let (subject, mut part, mut uuids) =
         (Subject::parse(&format!("{name}{suffix}")), Inventory::default(), Uuids::new());
+    part.leave_out("descriptions", usize::from(schema["Description"].as_str().is_some_and(|text| !text.is_empty())));
     match member::<&str>(&schema, "Compatibility")? {
         "DISABLED" => part.set(SettingKind::Mode, subject.clone(), json!("READONLY"))?,
         level => {

@@ -37,6 +37,8 @@ pub(crate) fn replace(inventory: &mut Inventory, subject: &Subject, part: Invent
         inventory.settings.remove(&(kind, subject.clone()));
     }
     inventory.settings.extend(part.settings);
+    inventory.unknown_members.remove(subject);
+    inventory.unknown_members.extend(part.unknown_members);
     for (key, version) in part.versions {
         inventory.insert(key, version);
     }

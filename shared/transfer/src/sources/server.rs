@@ -5,6 +5,7 @@
 
 use super::catalog::Catalog;
 use crate::api::{Api, all_versions, by_id, live_versions};
+use crate::config;
 use crate::entries::{EntryKey, members};
 use crate::inventory::{Inventory, LEVEL, SettingKey, SettingKind, scope_of, shown};
 use crate::version::{NamedVersion, StoredVersion, VersionKey};
@@ -65,6 +66,7 @@ pub(crate) async fn read_without(
     for part in api.workers.each("reading", &scopes, async |scope| read_scope(api, scope, &known).await).await? {
         inventory.settings.extend(part.settings);
         inventory.notes.extend(part.note);
+        inventory.unknown_members.extend(part.unknown_members);
         for (key, version) in part.versions {
             inventory.insert(key, version);
         }
@@ -142,15 +144,17 @@ struct Part {
     settings: Vec<(SettingKey, Value)>,
     versions: Vec<(VersionKey, StoredVersion)>,
     note: Option<String>,
+    unknown_members: BTreeMap<Subject, Vec<String>>,
 }
 
 /// Reads one subject, of which `listed` has what `GET /schemas` shows.
 pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &Inventory) -> Result<Inventory, Failure> {
     let known = Known { subjects: &BTreeSet::new(), listed, has_guids: has_guids(listed), catalog: None };
-    let Part { settings, versions, .. } = read_scope(api, subject, &known).await?;
+    let Part { settings, versions, unknown_members, .. } = read_scope(api, subject, &known).await?;
     Ok(Inventory {
         settings: settings.into_iter().collect(),
         versions: versions.into_iter().collect(),
+        unknown_members,
         ..Inventory::default()
     })
 }
@@ -160,14 +164,15 @@ async fn read_scope(api: &Api, scope: &Subject, known: &Known<'_>) -> Result<Par
     let may_have_settings = scope.is_context() || known.catalog.is_none_or(|all| all.configured.contains(scope));
     if may_have_settings && !scope.context().is_global() && *scope != Subject::parse("") {
         for kind in [SettingKind::Config, SettingKind::Mode] {
-            if let Some(value) = setting(api, kind, scope, false).await? {
+            if let Some(Answered { value, unknown_members }) = setting(api, kind, scope, false).await? {
                 part.set(kind, scope.clone(), value)?;
+                part.unknown_members.extend(of_scope(scope, unknown_members));
             }
         }
     }
     Box::pin(read_versions_of_scope(api, scope, known, &mut part)).await?;
     let (settings, versions) = (part.settings.into_iter().collect(), part.versions.into_iter().collect());
-    Ok(Part { settings, versions, note: part.notes.pop_first() })
+    Ok(Part { settings, versions, note: part.notes.pop_first(), unknown_members: part.unknown_members })
 }
 
 async fn read_versions_of_scope(
@@ -220,7 +225,7 @@ async fn drop_unset_level(api: &Api, subject: &Subject, part: &mut Inventory) ->
         return Ok(());
     }
     let in_force = setting(api, kind, subject, true).await?;
-    if in_force.is_some_and(|config| config[LEVEL] != "NONE") {
+    if in_force.is_some_and(|config| config.value[LEVEL] != "NONE") {
         part.settings.remove(&(kind, subject.clone()));
     }
     Ok(())
@@ -257,13 +262,25 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionK
     Ok(versions)
 }
 
+/// A mode, or a configuration in its tidy form with the names of the members that this lacks.
+struct Answered {
+    value: Value,
+    unknown_members: Vec<String>,
+}
+
+fn of_scope(scope: &Subject, names: Vec<String>) -> Option<(Subject, Vec<String>)> {
+    (!names.is_empty()).then(|| (scope.clone(), names))
+}
+
 /// Reads a configuration or a mode. With `in_force`, a scope without its own answers what it inherits.
-async fn setting(api: &Api, kind: SettingKind, scope: &Subject, in_force: bool) -> Result<Option<Value>, Failure> {
+async fn setting(api: &Api, kind: SettingKind, scope: &Subject, in_force: bool) -> Result<Option<Answered>, Failure> {
     let call = |setting| calls::setting(setting, scope).flag("defaultToGlobal", in_force);
     if kind == SettingKind::Mode {
-        return Ok(api.find_if_supported(call(Setting::Mode)).await?.and_then(|answer| answer.get("mode").cloned()));
+        let mode = api.find_if_supported(call(Setting::Mode)).await?.and_then(|answer| answer.get("mode").cloned());
+        return Ok(mode.map(|value| Answered { value, unknown_members: Vec::new() }));
     }
-    Ok(api.find(call(Setting::Config)).await?.as_ref().map(crate::config::tidy))
+    let answer = api.find(call(Setting::Config)).await?;
+    Ok(answer.map(|whole| Answered { value: config::tidy(&whole), unknown_members: config::unknown_members(&whole) }))
 }
 
 /// The top level and `:.__GLOBAL:` answer a default if nothing is set. An answer counts as set if it changes what holds.
@@ -273,9 +290,12 @@ async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> R
         [(SettingKind::Config, json!({ LEVEL: "BACKWARD" })), (SettingKind::Mode, json!("READWRITE"))]
     {
         let inherited = if has_contexts { setting(api, kind, &global, false).await? } else { None };
-        let inherited = inherited.unwrap_or_else(|| default.clone());
         let own = setting(api, kind, &top, false).await?;
-        let in_force = setting(api, kind, &top, true).await?;
+        let unknown = [(&global, &inherited), (&top, &own)]
+            .map(|(scope, answer)| answer.as_ref().and_then(|answer| of_scope(scope, answer.unknown_members.clone())));
+        let inherited = inherited.map_or_else(|| default.clone(), |answer| answer.value);
+        let own = own.map(|answer| answer.value);
+        let in_force = setting(api, kind, &top, true).await?.map(|answer| answer.value);
         if let Some(own) = own.filter(|own| Some(own) == in_force.as_ref() && (*own != default || inherited != default))
         {
             inventory.set(kind, top.clone(), own)?;
@@ -283,6 +303,7 @@ async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> R
         if inherited != default {
             inventory.set(kind, global.clone(), inherited)?;
         }
+        inventory.unknown_members.extend(unknown.into_iter().flatten());
     }
     Ok(())
 }

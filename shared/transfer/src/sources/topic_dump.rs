@@ -194,6 +194,9 @@ fn add_version(inventory: &mut Inventory, value: &Value) -> Result<(), String> {
 
 fn set(inventory: &mut Inventory, kind: SettingKind, scope: Subject, value: &Value) -> Result<(), String> {
     if value.is_null() {
+        if kind == SettingKind::Config {
+            inventory.unknown_members.remove(&scope);
+        }
         inventory.settings.remove(&(kind, scope));
         return Ok(());
     }
