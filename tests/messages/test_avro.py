@@ -172,6 +172,33 @@ def test_a_decimal_that_is_the_whole_schema_has_no_length_as_with_confluents_cli
     assert registry.decode(file.getvalue()) == ["5.13", "-0.01"]
 
 
+@pytest.mark.parametrize(("branches", "text", "chosen"), [
+    ([record("A", x="float"), record("B", x="double")], '{"x": 0.1}', "A"),
+    ([record("A", x="float"), record("B", x="double")], '{"x": 1234567.891}', "B"),
+    ([record("A", x="float"), record("B", x="double")], '{"x": 0.10000000000000000001}', "B"),
+    ([record("A", x="float"), record("B", x="float"), record("C", y="double")], '{"x": 1234567.891}', "A"),
+    (["null", "string", record("A", x="float"), record("B", x="double"), record("C", x="int"), record("D", x="long")], '{"x": 9007199254740993}', "D"),
+    ([{"type": "map", "values": "float"}, record("B", x="int")], '{"x": 16777217}', "B"),
+    ([record("A", x={"type": "array", "items": ["null", "float"]}), {"type": "map", "values": {"type": "array", "items": "double"}}],
+     '{"x": [1, 1234567.891]}', "map"),
+    # A default is no number of the message.
+    ([record("A", x="int", y=("double", {"default": 0.1}), z=("float", {"default": 0.123456789})), record("B", x="int")], '{"x": 1}', "A"),
+])
+def test_an_object_takes_the_first_branch_that_keeps_its_numbers(registry, branches, text, chosen):
+    schema_id = registry.add(record(before="int", u=branches, after="int"))
+    plain, wrapped = (f'{{"before": 1, "u": {value}, "after": 2}}' for value in (text, f'{{"{chosen}": {text}}}'))
+    assert registry.lines("encode", "--id", schema_id, input=plain) == registry.lines("encode", "--id", schema_id, input=wrapped)
+
+
+def test_the_branches_of_nested_unions_are_not_weighed_again_at_each_level(registry):
+    schema_id = registry.add(record("A", x="float", next=["null", "A", record("B", x="double", next=["null", "A", "B"])]))
+    plain = wrapped = None
+    for _ in range(25):
+        plain, wrapped = {"x": 1234567.891, "next": plain}, {"B": {"x": 1234567.891, "next": wrapped}}
+    ours, expected = registry.encode_bare(schema_id, [{"x": 1, "next": plain}, {"x": 1, "next": wrapped}])
+    assert ours == expected
+
+
 def test_the_json_that_fastavro_writes_is_read_with_the_flag_and_refused_without(registry):
     schema = record(amount=["null", {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}])
     value, text, schema_id = {"amount": decimal.Decimal("123.45")}, io.StringIO(), registry.add(schema)

@@ -8,6 +8,7 @@ use crate::error::{Cause, CodecError, Result};
 use crate::limits::Tally;
 use crate::options::AvroJson;
 use crate::text::{Digits, Json, Member, nearest};
+use std::collections::BTreeMap;
 
 /// Branches are searched one by one. So many of them count as a value.
 const BRANCHES_PER_VALUE: usize = 16;
@@ -30,6 +31,10 @@ pub(super) struct Encoder<'a> {
     tally: Tally,
     /// For second readings, which must not use up what the message may cost.
     other_tally: Tally,
+    /// What rounding has cost the branch that is being weighed; `None` while none is.
+    loss: Option<usize>,
+    /// The winners of [`Self::closest`] by the addresses of union and value. Without them each level would double the work.
+    winners: BTreeMap<(usize, usize), usize>,
 }
 
 impl<'a> Encoder<'a> {
@@ -39,7 +44,8 @@ impl<'a> Encoder<'a> {
             Some(AvroJson::Plain) => Form::Plain,
             Some(AvroJson::Standard) => Form::Standard,
         };
-        Self { plan, form, out: Vec::with_capacity(128), tally: Tally::default(), other_tally: Tally::default() }
+        let (tally, other_tally) = (Tally::default(), Tally::default());
+        Self { plan, form, out: Vec::with_capacity(128), tally, other_tally, loss: None, winners: BTreeMap::new() }
     }
 
     pub(super) fn value(&mut self, of: TypeId, value: &Json<'_>, depth: usize) -> Result<()> {
@@ -63,6 +69,11 @@ impl<'a> Encoder<'a> {
     }
 
     fn scalar(&mut self, shape: &Shape, value: &Json<'_>) -> Option<()> {
+        if let Some(loss) = &mut self.loss
+            && self.form != Form::Default
+        {
+            *loss += rounding(shape, value);
+        }
         let out = &mut self.out;
         match (shape, value) {
             (Shape::Null, Json::Null) => {}
@@ -178,15 +189,20 @@ impl<'a> Encoder<'a> {
     /// Takes the first reading that fits. If none does, the error is that of the reading that came furthest.
     fn union(&mut self, union: &Union, value: &Json<'_>, depth: usize) -> Result<()> {
         self.tally.add(union.branches.len() / BRANCHES_PER_VALUE)?;
-        let (plan, form, start) = (self.plan, self.form, self.out.len());
+        let (plan, form, start, loss) = (self.plan, self.form, self.out.len(), self.loss);
         let wrapped = wrapped(plan, union, value);
         let is_wrapper_first = union.is_choice && form != Form::Default;
         let plain = plain_branches(plan, union, value, form).map(|index| (index, value));
         let readings = wrapped.filter(|_| is_wrapper_first).into_iter().chain(plain);
         let mut furthest: Option<CodecError> = None;
         for (index, content) in readings.chain(wrapped.filter(|_| !is_wrapper_first)) {
-            put_size(&mut self.out, index);
-            match self.value(union.branches[index], content, depth) {
+            let is_open = is_wrapper_first && std::ptr::eq(content, value) && !value.members().is_empty();
+            let written = if is_open {
+                self.closest(union, index, value, depth)
+            } else {
+                self.branch(union, (index, content), depth)
+            };
+            match written {
                 Ok(()) => {
                     let may_differ = form == Form::Unchosen && (plan.has_decimals || std::ptr::eq(content, value));
                     return wrapped
@@ -201,6 +217,7 @@ impl<'a> Encoder<'a> {
                 }
             }
             self.out.truncate(start);
+            self.loss = loss;
         }
         if let Some(reading) = wrapped.filter(|_| form == Form::Unchosen)
             && self.standard_bytes(union, reading, depth)?.is_some()
@@ -213,6 +230,55 @@ impl<'a> Encoder<'a> {
         }))
     }
 
+    fn branch(&mut self, union: &Union, (index, content): Reading<'_, '_>, depth: usize) -> Result<()> {
+        put_size(&mut self.out, index);
+        self.value(union.branches[index], content, depth)
+    }
+
+    /// Writes an object in the branch `first`. If that rounds numbers, a later record or map that rounds less is taken instead.
+    fn closest(&mut self, union: &Union, first: usize, value: &Json<'_>, depth: usize) -> Result<()> {
+        let (plan, start) = (self.plan, self.out.len());
+        let takes_objects =
+            |index: &usize| matches!(plan.types[union.branches[*index]].shape, Shape::Record(_) | Shape::Map(_));
+        if !takes_objects(&first) {
+            return self.branch(union, (first, value), depth);
+        }
+        let mut rivals = (first + 1..union.branches.len()).filter(takes_objects).peekable();
+        let key = (std::ptr::from_ref(union).addr(), std::ptr::from_ref(value).addr());
+        if let Some(index) = self.winners.get(&key).copied().or(rivals.peek().is_none().then_some(first)) {
+            return self.branch(union, (index, value), depth);
+        }
+        let (mut winner, mut least) = (first, self.weighed(union, (first, value), depth)?);
+        if least == 0 {
+            return Ok(());
+        }
+        for index in rivals {
+            let end = self.out.len();
+            match self.weighed(union, (index, value), depth) {
+                Ok(loss) if loss < least => {
+                    self.out.drain(start..end);
+                    (winner, least) = (index, loss);
+                }
+                Err(error) if self.tally.is_over() || error.is_undecided() => return Err(error),
+                _ => self.out.truncate(end),
+            }
+            if least == 0 {
+                break;
+            }
+        }
+        self.winners.insert(key, winner);
+        self.loss = self.loss.map(|outer| outer + least);
+        Ok(())
+    }
+
+    /// Writes a branch, and returns what rounding has cost.
+    fn weighed(&mut self, union: &Union, reading: Reading<'_, '_>, depth: usize) -> Result<usize> {
+        let outer = self.loss.replace(0);
+        let written = self.branch(union, reading, depth);
+        let loss = std::mem::replace(&mut self.loss, outer);
+        written.map(|()| loss.unwrap_or(0))
+    }
+
     /// Refuses the bytes from `start` on if the standard form gives others.
     fn compare(&mut self, union: &Union, reading: Reading<'_, '_>, start: usize, depth: usize) -> Result<()> {
         if self.standard_bytes(union, reading, depth)?.is_some_and(|bytes| bytes != self.out[start..]) {
@@ -223,16 +289,10 @@ impl<'a> Encoder<'a> {
         Ok(())
     }
 
-    fn standard_bytes(
-        &mut self,
-        union: &Union,
-        (index, content): Reading<'_, '_>,
-        depth: usize,
-    ) -> Result<Option<Vec<u8>>> {
+    fn standard_bytes(&mut self, union: &Union, reading: Reading<'_, '_>, depth: usize) -> Result<Option<Vec<u8>>> {
         let mut other = Self::new(self.plan, Some(AvroJson::Standard));
         other.tally = std::mem::take(&mut self.other_tally);
-        put_size(&mut other.out, index);
-        let written = other.value(union.branches[index], content, depth);
+        let written = other.branch(union, reading, depth);
         self.other_tally = other.tally;
         match written {
             Err(error) if self.other_tally.is_over() => {
@@ -259,8 +319,7 @@ fn plain_branches(plan: &Plan, union: &Union, value: &Json<'_>, form: Form) -> i
     let rank = move |shape: &Shape| match (shape, value) {
         _ if !is_ranked => 0,
         (Shape::Float, _) if has_double => 2,
-        (Shape::Float, Json::Number(number)) => u8::from(!is_kept::<f32>(&number.text)),
-        (Shape::Double, Json::Number(number)) => u8::from(!is_kept::<f64>(&number.text)),
+        (Shape::Float | Shape::Double, Json::Number(_)) => u8::from(rounding(shape, value) > 0),
         // A text is a time, or a number such as NaN, only if no branch takes it as it is.
         (Shape::Int(_) | Shape::Long(_) | Shape::Float | Shape::Double, Json::String(_)) => 1,
         _ => 0,
@@ -273,9 +332,19 @@ fn plain_branches(plan: &Plan, union: &Union, value: &Json<'_>, form: Form) -> i
     })
 }
 
-/// Whether a number is printed with the same digits after it was stored in this type.
-fn is_kept<F: std::str::FromStr + std::fmt::LowerExp>(text: &str) -> bool {
-    text.parse::<F>().is_ok_and(|number| Digits::parse(&format!("{number:e}")) == Digits::parse(text))
+/// Returns what it costs to store a value in this type: nothing if it keeps its digits, and more in a float than in a double.
+fn rounding(shape: &Shape, value: &Json<'_>) -> usize {
+    match (shape, value) {
+        (Shape::Float, Json::Number(number)) if !is_kept::<f32>(&number.text, f32::DIGITS) => 2,
+        (Shape::Double, Json::Number(number)) if !is_kept::<f64>(&number.text, f64::DIGITS) => 1,
+        _ => 0,
+    }
+}
+
+/// Whether a number is printed with the same digits after it was stored in this type, which always keeps `digits` of them.
+fn is_kept<F: std::str::FromStr + std::fmt::LowerExp>(text: &str, digits: u32) -> bool {
+    (text.len() <= digits as usize && !text.contains(['e', 'E']))
+        || text.parse::<F>().is_ok_and(|number| Digits::parse(&format!("{number:e}")) == Digits::parse(text))
 }
 
 fn whole(value: &Json<'_>, time: Option<Time>) -> Option<i64> {
