@@ -79,6 +79,22 @@ def test_saved_files_may_have_a_byte_order_mark(registry, encoding):
     assert registry.decode(lines[0].encode(encoding)) == VALUES[1:2]
 
 
+@pytest.mark.parametrize("end", ["\r", "\r\r\n", "\n\ufeff"])
+@pytest.mark.parametrize("name", ["hex", "base64"])
+def test_lines_may_have_other_ends_and_come_from_joined_files(registry, messages, name, end):
+    texts = [message.hex() if name == "hex" else base64.b64encode(message).decode() for message in messages]
+    assert registry.decode("".join(end.removesuffix("\ufeff").join(textwrap.wrap(text, 76)) + end for text in texts)) == VALUES
+
+
+def test_lines_keep_their_numbers_whatever_ends_them(registry):
+    flags = ["--id", registry.add({"type": "bytes"}), "--bare", "--format", "hex"]
+    assert registry.decode("61\r\r62\r\n63\ufeff64\r\r\n65\r\r", *flags) == ["a", "", "b", "c", "d", "e", ""]
+    assert registry.failed("decode", *flags, input="61\r62\r\n\ufeff63\ufeff64\nzz")[0] == [4]
+    assert "line 2: a text in UTF-16" in registry.refusal("decode", *flags, input=b"61\n" + "62\n".encode("utf-16"), status=1)
+    dump = f"00000000: {'6161 ' * 8} {'a' * 16}\r00000010: 62  b\r"
+    assert registry.decode(dump, *flags[:-1], "dump") == ["a" * 16 + "b"]
+
+
 def test_a_line_may_have_key_and_value(registry, messages):
     data = f"6964 {messages[0].hex()}\n {messages[1].hex()}\nff00 \n"
     expected = [{"key": "6964", "value": VALUES[0]}, {"key": None, "value": VALUES[1]}, {"key": "ff00", "value": None}]
@@ -154,6 +170,28 @@ def test_a_container_of_bytes_has_lengths_and_another_compression_is_named(regis
     fastavro.writer(file, "bytes", [b"a", b""])
     assert registry.decode(file.getvalue()) == ["a", ""]
     assert '"lz4" is not supported' in registry.refusal("decode", input=container("lz4"))
+
+
+@pytest.mark.parametrize(("default", "printed"), [("nan", "NaN"), ("inf", "Infinity"), ("-inf", "-Infinity")])
+def test_a_default_that_python_writes_without_quotes_is_read(registry, tmp_path, default, printed):
+    schema = ORDER | {"doc": "NaN", "fields": [*ORDER["fields"], {"name": "x", "type": "double", "default": float(default)}]}
+    new, old = io.BytesIO(), io.BytesIO()
+    fastavro.writer(new, schema, [VALUES[0] | {"x": 1.5}])
+    fastavro.writer(old, ORDER, VALUES[:1])
+    (tmp_path / "reader.avsc").write_text(json.dumps(schema))
+    assert registry.decode(new.getvalue()) == [VALUES[0] | {"x": 1.5}]
+    assert registry.decode(old.getvalue(), "--reader", tmp_path / "reader.avsc") == [VALUES[0] | {"x": printed}]
+
+
+@pytest.mark.parametrize("flags", [["--id", 1], ["--guid", uuid.UUID(int=1)], ["--subject", "s", "--version", 1],
+                                   ["--format", "container", "--bare"], ["--format", "container", "--header", "0000000001"]])
+def test_a_container_refuses_the_flags_that_name_another_schema(registry, flags):
+    assert "has its own schema" in registry.refusal("decode", *flags, input=container("null", datum("string", "a")), status=2)
+
+
+@pytest.mark.parametrize("flags", [["--iso-times"], ["--zero-values"], ["--avro-json", "standard"], ["--output", "json"]])
+def test_reframe_refuses_the_flags_that_shape_json(registry, flags):
+    assert flags[0] in registry.refusal("decode", "--reframe", *flags, input=f"00{registry.add(ORDER):08x}020261", status=2)
 
 
 COMPRESSORS = {"bzip2": bz2.compress, "xz": lambda data: lzma.compress(data, preset=0)}

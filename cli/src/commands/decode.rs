@@ -1,7 +1,7 @@
 //! `registrar decode`.
 
 use crate::client::ServerFlags;
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::messages::catalog::Catalog;
 use crate::messages::decoder::{Decoder, RecordFlags};
@@ -40,6 +40,9 @@ pub(crate) struct Decode {
 
 impl Decode {
     pub(crate) fn run(&self) -> Result<(), Failure> {
+        if self.record.reframe && matches!(self.server.output, Output::Json) {
+            return Err(Exit::Usage.because("--reframe prints hex, so --output json does not apply"));
+        }
         in_one_loop(|runtime| self.decode(runtime))
     }
 

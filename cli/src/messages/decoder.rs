@@ -50,8 +50,8 @@ pub(crate) struct RecordFlags {
     #[arg(long)]
     zero_values: bool,
     /// Print each message in hex with Confluent's prefix, instead of its content
-    #[arg(long, conflicts_with_all = ["keys", "reader"])]
-    reframe: bool,
+    #[arg(long, conflicts_with_all = ["keys", "reader", "iso_times", "zero_values", "avro_json"])]
+    pub(crate) reframe: bool,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -204,7 +204,7 @@ impl<'a> Decoder<'a> {
     }
 
     fn print(&mut self, record: Record<'_>, start: usize) -> Result<(), Failure> {
-        let is_json = matches!(self.output, Output::Json) && !self.flags.reframe;
+        let is_json = matches!(self.output, Output::Json);
         if is_json || self.flags.keys {
             self.put("{");
             self.put(if is_json { record.origin } else { "" });

@@ -8,6 +8,8 @@ use std::path::Path;
 
 /// Most bytes that are held at once. A dump of the longest message fits.
 pub(crate) const MAX_HELD_BYTES: usize = 32 << 20;
+/// Files that were joined have one each.
+pub(crate) const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 const CHUNK_BYTES: usize = 64 << 10;
 
 /// What is not yet written to stdout.
@@ -104,18 +106,28 @@ impl Window {
         }
     }
 
-    /// Returns where the line that begins at `start` ends, with its line feed.
+    /// Returns where the line that begins at `start` ends, with its LF, CRLF or CR. A line also ends before a byte order mark.
     pub(crate) fn line_end(&mut self, start: usize, out: &mut Printer) -> Result<usize, Failure> {
-        self.until(out, |bytes| bytes[start..].iter().position(|byte| *byte == b'\n').map(|at| start + at + 1))
+        let mut end = self.until(out, |bytes| {
+            let first = start + bytes[start..].iter().position(|byte| !byte.is_ascii_graphic())?;
+            (first..bytes.len())
+                .find(|&at| matches!(bytes[at], b'\n' | b'\r') || bytes[at..].starts_with(BYTE_ORDER_MARK))
+        })?;
+        let text_end = end;
+        // CRLF that was converted once more has two carriage returns.
+        while end < text_end + 2 && self.bytes().get(end) == Some(&b'\r') {
+            end += 1;
+            self.has(end + 1, out)?;
+        }
+        Ok(if self.bytes().get(end) == Some(&b'\n') { end + 1 } else { end.min(text_end + 1) })
     }
 
     /// Skips white space, and returns the length of the next JSON value; `None` at the end.
     pub(crate) fn next_json(&mut self, out: &mut Printer) -> Result<Option<usize>, Failure> {
-        // Files that were joined have a byte order mark each.
         while self.has(1, out)? {
             match self.bytes() {
                 [b' ' | b'\n' | b'\r' | b'\t', ..] => self.consume(1),
-                [0xef, 0xbb, 0xbf, ..] => self.consume(3),
+                bytes if bytes.starts_with(BYTE_ORDER_MARK) => self.consume(BYTE_ORDER_MARK.len()),
                 _ => return self.until(out, registrar_codecs::json_length).map(Some),
             }
         }

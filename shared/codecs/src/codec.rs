@@ -8,6 +8,7 @@ use crate::limits::{MAX_SCHEMA_BYTES, Tally, VALUE_STACK_BYTES, check_length, on
 use crate::options::JsonOptions;
 use crate::protobuf::ProtobufCodec;
 use crate::text::{self, Json, exact};
+use registrar_formats::json_text::{self, JsonSyntax, KeyOrder};
 use registrar_formats::{NamedText, Schema, Strictness};
 use registrar_model::SchemaType;
 use serde_json::Value;
@@ -61,6 +62,8 @@ impl Codec {
                 "it has more than {MAX_SCHEMA_BYTES} bytes with its references"
             )));
         }
+        let quoted = (schema_type == SchemaType::Avro).then(|| with_quoted_non_finite(text)).flatten();
+        let text = quoted.as_deref().unwrap_or(text);
         let parse = || registrar_formats::parse(schema_type, text, references, Strictness::Existing);
         on_deep_stack(|| match parse().map_err(CodecError::of_schema)? {
             Schema::Avro(schema) => AvroCodec::new(&schema.with_full_names()).map(Language::Avro),
@@ -207,6 +210,13 @@ impl Codec {
         }
         Ok(())
     }
+}
+
+/// Python writes a default of `NaN` or `Infinity` without quotes, also into container files. Returns `None` for a schema without one.
+fn with_quoted_non_finite(schema: &str) -> Option<String> {
+    let read = |non_finite| json_text::Json::parse(schema, JsonSyntax { comments: true, non_finite }).ok();
+    let has_token = (schema.contains("NaN") || schema.contains("Infinity")) && read(false).is_none();
+    has_token.then(|| read(true)).flatten().map(|json| json.root().to_text(KeyOrder::Kept))
 }
 
 fn without_indexes(payload: Vec<u8>) -> Encoded {

@@ -75,7 +75,7 @@ pub fn parse_dump(text: &str) -> Result<Vec<u8>> {
         return parse(text);
     }
     let mut dump = Dump { before_characters: if is_xxd { "  " } else { "|" }, ..Dump::default() };
-    for (number, line) in (1..).zip(text.lines()) {
+    for (number, line) in (1..).zip(text.lines().flat_map(|line| line.trim().split('\r'))) {
         dump.read(line.trim()).map_err(|error| CodecError::new(format_args!("line {number}: {error}")))?;
     }
     Ok(dump.bytes)

@@ -4,7 +4,7 @@ use super::WrittenAs;
 use crate::failure::Failure;
 use crate::messages::decoder::{Decoder, Record};
 use crate::messages::glue;
-use crate::messages::window::Window;
+use crate::messages::window::{BYTE_ORDER_MARK, Window};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use registrar_codecs::{Extent, hex};
@@ -18,6 +18,10 @@ pub(super) fn read(input: &mut Window, format: WrittenAs, decoder: &mut Decoder<
     let (has_keys, lack_prefix, mut number) = (decoder.flags.keys, decoder.flags.lack_prefix(), 0_usize);
     loop {
         let mut end = input.line_end(0, &mut decoder.out)?;
+        if input.bytes().starts_with(BYTE_ORDER_MARK) {
+            input.consume(BYTE_ORDER_MARK.len());
+            continue;
+        }
         if end == 0 {
             return Ok(());
         }
@@ -30,10 +34,11 @@ pub(super) fn read(input: &mut Window, format: WrittenAs, decoder: &mut Decoder<
         if width > 0 || lack_prefix || has_keys && text.contains(&b' ') {
             match parts(text, format, has_keys) {
                 Ok([key, value]) => decoder.take(Record::of(key.as_deref(), value.as_deref()), place)?,
-                Err(failure) => decoder.refuse(failure, place)?,
+                Err(failure) => decoder.refuse(explained(failure, text), place)?,
             }
         }
-        number += lines;
+        // After a byte order mark, the line of the file goes on.
+        number += lines - usize::from(!matches!(text.last(), Some(b'\n' | b'\r')));
         input.consume(end);
     }
 }
@@ -62,6 +67,16 @@ fn bytes(text: &[u8], format: WrittenAs) -> Result<Vec<u8>, Failure> {
         hex::parse_dump(text).map_err(|error| error.to_string())
     };
     Ok(read.map_err(|why| format!("{why}; see --format"))?)
+}
+
+/// Names the cause if a line cannot be read because a file in another encoding was appended.
+fn explained(failure: Failure, text: &[u8]) -> Failure {
+    match text {
+        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => {
+            "a text in UTF-16 begins here; name each file instead of joining them".into()
+        }
+        _ => failure,
+    }
 }
 
 /// Returns where the message ends whose first line ends at `end` and is as wide as tools wrap, and the number of its lines.

@@ -56,6 +56,13 @@ pub(crate) fn read(path: &Path, format: Option<WrittenAs>, decoder: &mut Decoder
             r"{}: this input has no keys that can be told apart; print them with kcat -J, or with kcat -f '%K %S\n%k%s' for --format length",
             input.name
         ))),
+        WrittenAs::Container if decoder.flags.lack_prefix() || decoder.catalog.flags.is_chosen() => {
+            Err(Exit::Usage.because(format!(
+                "{}: a container file has its own schema, so --id, --guid, --version, --header and --bare do not apply; \
+                 --reader decodes into another schema",
+                input.name
+            )))
+        }
         format @ (WrittenAs::Hex | WrittenAs::Base64) => lines::read(input, format, decoder),
         WrittenAs::Raw => raw::read(input, decoder),
         WrittenAs::Length => lengths::read(input, decoder),
