@@ -163,12 +163,30 @@ def test_another_type_is_mapped_by_a_flag(registrar):
     (["--type", "json"], '{"a": [{"b": null}]}', "/a/*/b has no value but null"),
     ([], '{"a": {}}', "/a is always empty"),
     (["--columns", "-"], "a,timestamp_ntz,no", "keeps only microseconds"),
+    (["--columns", "-"], "a,datetime2,no", "keeps only microseconds"),
+    (["--columns", "-"], "a,timestamp(9),no", "keeps only microseconds"),
     (["--columns", "-", "--dialect", "snowflake"], "a,time,no", "keeps only microseconds"),
     (["--columns", "-"], "create table t (a int /* , b int /* old */\n, c int */)", "line 2: */ ends no comment"),
     (["--columns", "-"], "create table t (a int", "do not end with )"),
 ])
 def test_nothing_is_guessed_in_silence(flags, text, said, registrar):
     assert said in registrar("infer", *flags, input=text).stderr
+
+
+@pytest.mark.parametrize("text", [
+    "column_name,is_nullable,data_type,datetime_precision\na,NO,TIMESTAMP_NTZ,3\nb,NO,TIME,9\nc,NO,DATE,0",
+    "column_name\tnull?\tdata_type\n" + "\n".join(f"{name}\tfalse\t{json.dumps(of)}" for name, of in [
+        ("a", {"type": "TIMESTAMP_NTZ", "precision": 0, "scale": 3}), ("b", {"type": "TIME", "precision": 0, "scale": 9}), ("c", {"type": "DATE"})]),
+])
+def test_the_digits_of_a_second_may_stand_apart_from_the_type(text, registrar):
+    done = registrar("infer", "--columns", "-", input=text)
+    assert (fields(done), done.stderr) == ("a:local-timestamp-micros b:time-micros c:date", "registrar: b: time(9) keeps only microseconds\n")
+
+
+def test_a_mapped_type_may_have_any_digits(registrar):
+    table = "column_name,is_nullable,data_type,datetime_precision\na,NO,timestamp with time zone,6\nb,NO,timestamp with time zone,3"
+    maps = ["--map-type=timestamp with time zone=string", "--map-type=timestamp(3) with time zone=timestamp-millis"]
+    assert fields(registrar("infer", "--columns", "-", *maps, input=table)) == "a:string b:timestamp-millis"
 
 
 def test_a_definition_may_have_several_lines(registrar):
@@ -180,6 +198,11 @@ def test_a_definition_may_have_several_lines(registrar):
 def test_the_items_of_an_array_can_be_the_samples(registrar):
     done = registrar("infer", "--items", input='[{"id": 1, "id": 2}, {"note": "a"}] []')
     assert (fields(done), done.stderr) == ("id:long? note:string?", "")
+
+
+def test_joined_files_may_have_a_byte_order_mark_each(registrar):
+    assert fields(registrar("infer", input='\ufeff{"a": "\ufeff"}\r\n\ufeff{"b": 1}\ufeff{"b": 2}')) == "a:string? b:long?"
+    assert "not JSON" in registrar("infer", input='{"a": 1}\n\uff21{"a": 1}').stderr
 
 
 def test_memory_does_not_grow_with_the_samples(tmp_path):

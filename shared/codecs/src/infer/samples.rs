@@ -6,7 +6,7 @@ use crate::error::{CodecError, Result};
 use registrar_model::SchemaType;
 use serde::de::{DeserializeSeed, Deserializer, SeqAccess, Visitor};
 use serde_json::Value;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::fmt;
 use std::io::{self, BufRead, Read};
 
@@ -43,10 +43,14 @@ impl Samples {
     /// Adds the JSON values that follow each other in a text. The error tells whether reading failed, the text is no JSON, or a
     /// sample exceeds a limit.
     pub fn read(&mut self, text: impl BufRead, top_array: TopArray) -> serde_json::Result<()> {
-        let written = &RefCell::default();
-        let mut parser = serde_json::Deserializer::from_reader(NumberTap { text, written, is_in_number: false });
+        let (written, is_between) = (&RefCell::default(), &Cell::new(true));
+        let mut parser =
+            serde_json::Deserializer::from_reader(NumberTap { text, written, is_in_number: false, is_between });
         loop {
-            match (parser.end(), top_array) {
+            is_between.set(true);
+            let end = parser.end();
+            is_between.set(false);
+            match (end, top_array) {
                 (Err(more), TopArray::Sample) if more.is_syntax() => self.observer(written).deserialize(&mut parser)?,
                 (Err(more), TopArray::Items) if more.is_syntax() => parser.deserialize_seq(Items(self, written))?,
                 (end, _) => return end,
@@ -79,6 +83,18 @@ struct NumberTap<'a, R> {
     text: R,
     written: &'a RefCell<String>,
     is_in_number: bool,
+    /// Whether the parser is between two samples, where files that were joined have a byte order mark.
+    is_between: &'a Cell<bool>,
+}
+
+impl<R: BufRead> NumberTap<'_, R> {
+    /// Reads two bytes, and returns whether they end a byte order mark. If they do not, the text is no JSON anyway.
+    #[cold]
+    fn ends_mark(&mut self) -> io::Result<bool> {
+        let mut rest = Vec::new();
+        self.text.by_ref().take(2).read_to_end(&mut rest)?;
+        Ok(rest == [0xbb, 0xbf])
+    }
 }
 
 impl<R: BufRead> Read for NumberTap<'_, R> {
@@ -86,7 +102,7 @@ impl<R: BufRead> Read for NumberTap<'_, R> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         let (Some(place), Some(&byte)) = (out.first_mut(), self.text.fill_buf()?.first()) else { return Ok(0) };
         self.text.consume(1);
-        *place = byte;
+        *place = if byte == 0xef && self.is_between.get() && self.ends_mark()? { b' ' } else { byte };
         let is_of_number = matches!(byte, b'0'..=b'9' | b'-' | b'+' | b'.' | b'e' | b'E');
         if is_of_number {
             let mut written = self.written.borrow_mut();

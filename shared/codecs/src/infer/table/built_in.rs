@@ -120,16 +120,20 @@ impl Scalar<'_> {
             "timestamp" | "timestamptz" | "timestamp_tz" | "timestamp_ltz" | "timestampltz" => "timestamp-micros",
             _ => return None,
         };
-        // Snowflake keeps nanoseconds unless the type has fewer digits.
-        let is_of_snowflake = dialect == Some(Dialect::Snowflake) || self.name.starts_with("timestamp_");
-        let doubt = if self.name == "timestamp" && !is_local && !self.has("with") && dialect.is_none() {
-            Some("is an instant, but has no time zone in PostgreSQL and Snowflake; --dialect decides")
-        } else {
-            self.arguments
-                .and_then(|digits| digits.parse::<u8>().ok())
-                .or(is_of_snowflake.then_some(9))
-                .filter(|&digits| digits > 6)
-                .map(|_| "keeps only microseconds")
+        // Without digits in the type, Snowflake keeps nine and SQL Server seven.
+        let is_fine_by_default = dialect == Some(Dialect::Snowflake)
+            || self.name.ends_with("ntz")
+            || matches!(self.name, "timestamp_tz" | "timestamp_ltz" | "timestampltz" | "datetime2");
+        let is_cut =
+            self.arguments.and_then(|digits| digits.parse::<u8>().ok()).map_or(is_fine_by_default, |digits| digits > 6);
+        let is_unclear = self.name == "timestamp" && !is_local && !self.has("with") && dialect.is_none();
+        let doubt = match (is_cut, is_unclear) {
+            (true, true) => {
+                Some("keeps only microseconds, and is an instant although it may have no time zone; --dialect decides")
+            }
+            (true, false) => Some("keeps only microseconds"),
+            (false, true) => Some("is an instant, but has no time zone in PostgreSQL and Snowflake; --dialect decides"),
+            (false, false) => None,
         };
         Some((logical(name)?, doubt))
     }

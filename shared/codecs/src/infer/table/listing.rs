@@ -16,6 +16,7 @@ const REQUIRED: &str = "notnull isnotnull attnotnull notnullable nonnull nn requ
 const PRECISION: &str = "numericprecision dataprecision precision prec columnsize size length";
 const SCALE: &str = "numericscale datascale scale decimaldigits decimalplaces decimals";
 const LENGTH: &str = "charactermaximumlength";
+const TIME_PRECISION: &str = "datetimeprecision";
 
 const YES: [&str; 5] = ["yes", "y", "true", "t", "1"];
 const NO: [&str; 6] = ["no", "n", "false", "f", "0", "[ ]"];
@@ -47,6 +48,8 @@ struct Cells {
     precision: Option<usize>,
     scale: Option<usize>,
     length: Option<usize>,
+    /// The digits of the fraction of a second.
+    time_precision: Option<usize>,
     /// The name that Postgres has for what it lists as `ARRAY` or `USER-DEFINED`.
     inner_type: Option<usize>,
     table: [Option<usize>; 2],
@@ -70,6 +73,7 @@ pub(super) fn read(Grid { headings, mut rows, has_commas }: Grid) -> Result<Desc
         precision: find(PRECISION),
         scale: find(SCALE),
         length: find(LENGTH),
+        time_precision: find(TIME_PRECISION),
         inner_type: find("udtname"),
         table: [find("tableschema"), find("tablename")],
     };
@@ -139,6 +143,7 @@ impl Cells {
         if let Ok(Value::Object(parts)) = serde_json::from_str(written) {
             return Ok(match parts.get("type").and_then(Value::as_str).unwrap_or(written) {
                 "FIXED" => with_digits("number", &parts.into()),
+                time if has_seconds(time) && parts.contains_key("scale") => format!("{time}({})", parts["scale"]),
                 other => other.to_owned(),
             });
         }
@@ -170,9 +175,17 @@ impl Cells {
             "bit" if rest.is_empty() => {
                 format!("bit({})", number(self.length)?.or(number(self.precision)?).unwrap_or(1))
             }
+            time if has_seconds(time) && !written.contains('(') => number(self.time_precision)?
+                .map_or_else(|| written.to_owned(), |digits| format!("{name}({digits}){rest}")),
             _ => written.to_owned(),
         })
     }
+}
+
+/// Whether a type is a time or a timestamp, whose brackets hold the digits of the fraction of a second.
+fn has_seconds(name: &str) -> bool {
+    let name = name.to_lowercase();
+    matches!(&*name, "time" | "datetime" | "datetime2") || name.starts_with("timestamp")
 }
 
 /// Adds the members `precision` and `scale` of an object, which are numbers or strings, to the name of a type.

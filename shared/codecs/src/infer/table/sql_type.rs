@@ -115,15 +115,19 @@ impl Translator {
         let top = top_level(sql);
         let open = top.iter().find(|(_, token)| matches!(token, Token::Mark('(' | '<')));
         let arguments = open.map(|&(at, _)| enclosed(sql, at).ok_or_else(unknown)).transpose()?;
-        if let Some(of) = self.mapped.get_mut(&name) {
-            return Ok(defined_once(of));
+        let words: Vec<_> = top.iter().filter_map(|(_, token)| token.name()).map(str::to_lowercase).collect();
+        let words = words.join(" ");
+        // A mapping without digits holds for any, such as those that a listing has in another cell.
+        for key in [&words, &name] {
+            if let Some(of) = self.mapped.get_mut(key) {
+                return Ok(defined_once(of));
+            }
         }
         if let Some(of) = self.composite(&name, &items(arguments.unwrap_or_default()), inner) {
             return of;
         }
-        let words: Vec<_> = top.iter().filter_map(|(_, token)| token.name()).map(str::to_lowercase).collect();
         let arguments = arguments.map(text);
-        let scalar = Scalar { name: &name, arguments: arguments.as_deref(), words: &words.join(" ") };
+        let scalar = Scalar { name: &name, arguments: arguments.as_deref(), words: &words };
         let (of, doubt) = scalar.in_avro(self.dialect).ok_or_else(unknown)?;
         let is_narrow = self.may_be_snowflake && scalar.is_integer();
         if let Some(doubt) =
