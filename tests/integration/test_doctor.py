@@ -153,6 +153,16 @@ def test_a_front_that_decodes_slashes(serve, doctor, stub):
     assert (status, statuses(checks, "failed")) == (3, ["paths", "encoded subjects"]) and is_empty(server), checks
 
 
+def test_a_front_that_drops_the_query_of_a_delete(serve, doctor, stub):
+    server = serve()
+
+    def without_query(request):
+        return forward(server.url, replace(request, path=request.path.split("?")[0]) if request.method == "DELETE" else request)
+
+    status, checks = doctor(stub(without_query).url, "--write")
+    assert (status, statuses(checks, "failed")) == (3, ["clean-up"]) and "is still listed" in checks["clean-up"]["detail"]
+
+
 def test_a_front_that_reads_gzip_as_text(serve, doctor, stub):
     server = serve()
 

@@ -26,6 +26,7 @@ const ROUNDS: usize = 5;
 const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a replica or a second registry serves some of the requests, or \
      REGISTRAR_MAX_STALENESS_SECONDS allows old responses";
 const FRONT_RECODES: &str = "the gateway: it changes bodies; a REST API needs the binary media type */*";
+const FRONT_KEEPS: &str = "the gateway: it caches lists, or does not pass a DELETE or its query on";
 const ROLE: &str =
     "the role: --write needs the role operator on the whole registry, so that it can remove what it writes";
 
@@ -227,11 +228,15 @@ impl<'a> Scratch<'a> {
         )))
     }
 
+    /// A registry that ignores the prefix lists other subjects too.
+    async fn listed(&self) -> Result<Vec<String>, Problem> {
+        self.probe.call(calls::subjects().with("subjectPrefix", self.named("")).flag("deleted", true)).await
+    }
+
     async fn remove(&self) -> Result<Outcome, Problem> {
         let mut subjects = self.subjects.lock().unwrap_or_else(PoisonError::into_inner).clone();
         // A front that changes names has made other subjects than those that were sent.
-        let listed =
-            self.probe.call(calls::subjects().with("subjectPrefix", self.named("")).flag("deleted", true)).await?;
+        let listed = self.listed().await?;
         let is_scratch = |subject: &String| subject.starts_with(&self.named(""));
         if listed.iter().all(is_scratch) {
             subjects = listed.into_iter().collect();
@@ -243,6 +248,9 @@ impl<'a> Scratch<'a> {
                     _ => {}
                 }
             }
+        }
+        if let Some(subject) = self.listed().await?.into_iter().find(is_scratch) {
+            return Err(Problem::wrong(format!("{subject} is still listed after its delete"), FRONT_KEEPS));
         }
         let contexts = self.probe.optional(calls::contexts()).await?.unwrap_or_default();
         if contexts.contains(&self.context)
