@@ -1,5 +1,6 @@
-"""A destination at which an exporter could not keep the names of subjects."""
+"""Destinations at which an exporter cannot make an equal copy."""
 from exporting import Registry
+from serve.stub import Response, forward
 
 
 def test_a_destination_that_ends_in_a_context_is_refused(serve):
@@ -13,5 +14,20 @@ def test_a_destination_that_ends_in_a_context_is_refused(serve):
         config = {"schema.registry.url": urls}
         for call in (("POST", "/exporters", {"name": "narrow", "config": config}), ("PUT", "/exporters/copy/config", config)):
             status, refusal = source.ask(*call)
-            assert status == 422 and "ends in a context" in refusal["message"], refusal
+            assert (status, refusal["error_code"]) == (409, 40951) and "ends in a context" in refusal["message"], refusal
     assert source.get("/exporters") == ["copy"] and destination.versions() == {}
+
+
+def test_a_refused_configuration_pauses_the_exporter_until_it_is_resumed(serve, stub):
+    destination, refused = Registry(serve().url), {("PUT", "/config/s")}
+    refusal = Response({"error_code": 42299, "message": "not here"}, 422)
+    front = stub(lambda request: refusal if (request.method, request.path) in refused else forward(destination.url, request)).url
+    source = Registry(serve(env={"REGISTRAR_EXPORTER_DESTINATIONS": front}).url)
+    source.register("s", "int")
+    source.do("PUT", "/config/s", {"compatibility": "FULL"})
+    source.export(front)
+    assert "not here" in source.paused()
+    refused.clear()
+    source.do("PUT", "/exporters/copy/resume")
+    source.settle()
+    assert destination.get("/config/s") == source.get("/config/s") and destination.versions() == source.versions()
