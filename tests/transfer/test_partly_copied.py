@@ -71,8 +71,8 @@ def test_a_reference_to_the_latest_version_is_named_and_stops_only_its_subject(t
     assert list(target.versions()) == [("fine", 1)]
 
 
-def refusing(target, is_refused):
-    return Front(target, lambda call: REFUSAL if call.command != "GET" and is_refused(call) else call.forward())
+def refusing(target, is_refused, refusal=REFUSAL):
+    return Front(target, lambda call: refusal if call.command != "GET" and is_refused(call) else call.forward())
 
 
 @pytest.mark.parametrize("is_refused, kinds", [
@@ -93,6 +93,15 @@ def test_a_refused_setting_is_a_difference_that_a_second_import_removes(source, 
     assert ended.kinds("differences") == kinds and "not here" in str(ended.answer) and ended.answer["written"] == 2
     assert target.must("GET", "/config/t") == {"compatibilityLevel": "FULL"} and "second" in associated(target)
     assert target.mode("t") is None and not STATE.exists()
+    run("import", target, "--from", source.url)
+    assert target.everything() == source.everything()
+
+
+def test_a_missing_permission_for_a_setting_ends_the_import(source, target):
+    source.register("s", A)
+    source.configure("s", compatibility="FULL")
+    denying = refusing(target, lambda call: call.path == "/config/s", (403, {"error_code": 40301, "message": "not allowed"}))
+    assert "not allowed" in run("import", denying, "--from", source.url, status=5).notes
     run("import", target, "--from", source.url)
     assert target.everything() == source.everything()
 

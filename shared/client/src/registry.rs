@@ -94,7 +94,6 @@ impl Transport for RegistryClient {
         let exit = match status.as_u16() {
             401 | 403 => Exit::Denied,
             404 if code == Some(ErrorCode::FeedOff) => Exit::NeedsRegistrar,
-            422 if code == Some(ErrorCode::ContentRuleBroken) => Exit::Finding,
             404 if !is_unknown_route(response) => Exit::NotFound,
             409 => Exit::Finding,
             408 | 429 | 500.. => Exit::Unavailable,

@@ -247,6 +247,11 @@ pub(crate) fn is_refusal(answer: &Response<Bytes>) -> bool {
     matches!(answer.status().as_u16(), 400 | 403 | 404 | 405 | 409 | 413 | 422 | 501)
 }
 
+/// As [`is_refusal`], but a missing permission for settings ends the command, with the exit status that scripts know for it.
+pub(crate) fn refuses_setting(answer: &Response<Bytes>) -> bool {
+    is_refusal(answer) && answer.status() != StatusCode::FORBIDDEN
+}
+
 pub(crate) fn is_unsupported(answer: &Response<Bytes>) -> bool {
     matches!(answer.status(), StatusCode::BAD_REQUEST | StatusCode::NOT_FOUND) || is_unknown_route(answer)
 }

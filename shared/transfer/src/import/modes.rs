@@ -3,7 +3,7 @@
 use super::journal::Journal;
 use super::preflight::ImportPlan;
 use super::reservation;
-use crate::api::{Api, all_versions, is_refusal};
+use crate::api::{Api, all_versions, refuses_setting};
 use crate::inventory::{IMPORT, Inventory, scope_of, shown};
 use http::StatusCode;
 use registrar_api::Mode;
@@ -83,7 +83,7 @@ async fn set(api: &Api, scope: &Subject, mode: &str) -> Result<(), Failure> {
 
 /// Sets a mode of the source, and returns the reason if the target refuses it.
 pub(super) async fn offer(api: &Api, scope: &Subject, mode: &str) -> Result<Option<String>, Failure> {
-    api.attempt(calls::set(Setting::Mode, scope, json!({ "mode": mode })), is_refusal).await
+    api.attempt(calls::set(Setting::Mode, scope, json!({ "mode": mode })), refuses_setting).await
 }
 
 /// Gives a subject its old mode, unless another writer has set one.

@@ -2,7 +2,7 @@
 
 use super::modes;
 use super::preflight::ImportPlan;
-use crate::api::{Api, is_odd_schema, is_refusal, soft_delete};
+use crate::api::{Api, is_odd_schema, refuses_setting, soft_delete};
 use crate::config;
 use crate::entries::{EntryKey, members, text};
 use crate::finding::Finding;
@@ -177,11 +177,13 @@ async fn write_setting(api: &Api, (kind, scope): &SettingKey, source: &Inventory
             if exists && body["description"].is_null() {
                 Ok(None)
             } else {
-                api.attempt(calls::create_context(body), is_refusal).await
+                api.attempt(calls::create_context(body), refuses_setting).await
             }
         }
         (_, Some(Value::Array(associations))) => associate(api, scope, associations, source).await,
-        (_, Some(config)) => api.attempt(calls::set(Setting::Config, scope, config::request(config)), is_refusal).await,
+        (_, Some(config)) => {
+            api.attempt(calls::set(Setting::Config, scope, config::request(config)), refuses_setting).await
+        }
     }
 }
 
@@ -203,7 +205,7 @@ async fn associate(
             Some(history) => calls::restore(json!({ "part": "association", "history": history, "value": body })),
             None => calls::associate(body),
         };
-        let why = api.attempt(call, is_refusal).await?;
+        let why = api.attempt(call, refuses_setting).await?;
         reasons.extend(why.map(|why| format!("the resource {}: {why}", one["resourceId"])));
     }
     Ok((!reasons.is_empty()).then(|| reasons.join("; ")))
