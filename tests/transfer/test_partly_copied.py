@@ -100,9 +100,11 @@ def test_a_refused_setting_is_a_difference_that_a_second_import_removes(source, 
 def test_a_missing_permission_for_a_setting_ends_the_import(source, target):
     source.register("s", A)
     source.configure("s", compatibility="FULL")
-    denying = refusing(target, lambda call: call.path == "/config/s", (403, {"error_code": 40301, "message": "not allowed"}))
+    denied = {"/config/s"}
+    denying = refusing(target, lambda call: call.path in denied, (403, {"error_code": 40301, "message": "not allowed"}))
     assert "not allowed" in run("import", denying, "--from", source.url, status=5).notes
-    run("import", target, "--from", source.url)
+    denied.clear()
+    run("import", denying, "--from", source.url)
     assert target.everything() == source.everything()
 
 
