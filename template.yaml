@@ -36,7 +36,7 @@ Parameters:
   SelfApproval: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether the author of a draft may approve it." }
   OldClients: { Type: String, Default: "false", AllowedValues: ["false", "true"],
-    Description: "Whether Java clients get only the members of a response that those before 6.0.3 and 6.1.2 know: docs/guides/clients/java.md." }
+    Description: "Whether Java clients get only the members of a response that those before 6.0.3 and 6.1.2 know: docs/guides/clients.md#old-clients." }
   StrictSubjectNames: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Whether new versions need a subject of 1 to 249 letters, digits, dots, underscores and hyphens." }
   IdsBy: { Type: String, Default: context, AllowedValues: [context, subject],
@@ -82,7 +82,7 @@ Parameters:
   Codecs: { Type: String, Default: "false", AllowedValues: ["false", "true"],
     Description: "Adds a function for POST /x/encode, /x/decode and /x/infer: docs/guides/codecs.md." }
   Ui: { Type: String, Default: "false", AllowedValues: ["false", "true"],
-    Description: "Adds a function for the web UI at /ui, which has its own sign-in in every Access mode: docs/operate/aws.md." }
+    Description: "Adds a function for the web UI at /ui, which has its own sign-in in every Access mode: docs/operate/aws-stack.md." }
   UiUrl: { Type: String, Default: "", AllowedPattern: '(https://[^\s?#@]+/ui)?',
     Description: "Public address of the web UI, such as https://registry.example.com/ui. Needed only for OIDC or behind a proxy." }
   UiDashboardUrl: { Type: String, Default: "", AllowedPattern: '(https://\S+)?',

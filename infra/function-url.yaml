@@ -2,7 +2,7 @@ AWSTemplateFormatVersion: "2010-09-09"
 Transform: AWS::Serverless-2016-10-31
 Description: >-
   Variant without API Gateway: the write function, which serves every route, behind a function URL over a table that
-  exists. The URL is public, and callers need a key or a token. See docs/operate/aws.md.
+  exists. The URL is public, and callers need a key or a token. See docs/operate/aws-variants.md.
 
 Metadata:
   # W1100 says that CloudFormation reads no YAML merges. `sam build` writes them out.

@@ -2,7 +2,7 @@ AWSTemplateFormatVersion: "2010-09-09"
 Transform: AWS::Serverless-2016-10-31
 Description: >-
   Variant without API Gateway: the two functions behind an internal Application Load Balancer, over a table that exists.
-  See docs/operate/aws.md.
+  See docs/operate/aws-variants.md.
 
 Metadata:
   # W1100 says that CloudFormation reads no YAML merges. `sam build` writes them out.

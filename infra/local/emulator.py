@@ -1,4 +1,4 @@
-"""Starts an imitation of AWS on loopback, to which the templates deploy unchanged: docs/internals/aws-local.md.
+"""Starts an imitation of AWS on loopback, to which the templates deploy unchanged: docs/operate/aws-local.md.
 
 It is ministack with IAM enforced, and with corrections where ministack differs from AWS. These replace private functions, so it needs
 the versions of `VERSIONS`. Functions run as processes on this machine. All data is lost when it ends.

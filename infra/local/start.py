@@ -1,4 +1,4 @@
-"""Runs the functions on this machine without an AWS account: docs/internals/aws-local.md.
+"""Runs the functions on this machine without an AWS account: docs/operate/aws-local.md.
 
 It starts moto as DynamoDB, creates a table and an API key, and runs `sam local start-api` until Ctrl-C. All data is lost then.
 """
@@ -114,7 +114,7 @@ def main() -> int:
     missing = [tool for tool in tools if not shutil.which(tool)]
     missing += ["moto[server]"] * (not all(map(importlib.util.find_spec, ("moto", "flask_cors"))))
     if missing:
-        sys.exit(f"Install {' and '.join(missing)} first: docs/internals/aws-local.md")
+        sys.exit(f"Install {' and '.join(missing)} first: docs/operate/aws-local.md")
     forget_account()
     try:
         return run(given)

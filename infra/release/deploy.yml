@@ -1,5 +1,5 @@
 # An example for .github/workflows/ of your own repository. It deploys a release without stored AWS keys.
-# docs/operate/aws-prebuilt.md has the role and the variables.
+# docs/operate/aws-variants.md has the role and the variables.
 name: deploy registrar
 
 on:

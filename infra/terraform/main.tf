@@ -1,4 +1,4 @@
-# The REST API of template.yaml as a Terraform module, over the zips of a release: docs/operate/aws-prebuilt.md.
+# The REST API of template.yaml as a Terraform module, over the zips of a release: docs/operate/aws-variants.md.
 
 terraform {
   # ui_key.tf needs write-only arguments, which came with 1.11, and the ephemeral password, which came with random 3.7.

@@ -1,4 +1,4 @@
-# What the function of the web UI has beyond the others: docs/operate/aws.md.
+# What the function of the web UI has beyond the others: docs/operate/aws-stack.md.
 
 locals {
   page_routes = [{

@@ -1,4 +1,4 @@
-# The secret that signs the sessions of the web UI: docs/operate/aws.md. Its value is in no plan and no state.
+# The secret that signs the sessions of the web UI: docs/operate/aws-stack.md. Its value is in no plan and no state.
 
 locals {
   generates_ui_key = var.ui && var.ui_key_arn == ""

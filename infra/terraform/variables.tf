@@ -139,7 +139,7 @@ variable "search" {
 }
 
 variable "ui" {
-  description = "Adds a function for the web UI at /ui, which has its own sign-in in every mode: docs/operate/aws.md."
+  description = "Adds a function for the web UI at /ui, which has its own sign-in in every mode: docs/operate/aws-stack.md."
   type        = bool
   default     = false
 }

@@ -1,4 +1,4 @@
-"""Runs the code of a page of docs/guides/clients/ against an empty registry: `snippets.py python|node|go|rust`."""
+"""Runs the code of a section of docs/guides/clients.md against an empty registry: `snippets.py python|node|go|rust`."""
 import os
 import re
 import subprocess
@@ -29,9 +29,10 @@ def command_of(language, code, work):
 
 
 def main(language):
-    checks, page = Checks(), (ROOT / "docs/guides/clients" / (language + ".md")).read_text()
-    snippets = SNIPPET.findall(page)
-    assert 2 * len(snippets) == page.count("```"), "a snippet does not say what it prints"
+    checks = Checks()
+    section = (ROOT / "docs/guides/clients.md").read_text().split("\n## %s\n" % language.title())[1].split("\n## ")[0]
+    snippets = SNIPPET.findall(section)
+    assert snippets and 2 * len(snippets) == section.count("```"), "a snippet does not say what it prints"
     for number, (code, shown) in enumerate(snippets, 1):
         with tempfile.TemporaryDirectory() as work, Serve("--listen", "127.0.0.1:0", "--in-memory") as server:
             printed = subprocess.check_output(command_of(language, code, Path(work)), cwd=ROOT / "tests/clients" / language, text=True,

@@ -1,6 +1,6 @@
 """Links lead somewhere: those of Markdown pages, and the paths below docs/ that help, messages and comments name.
 
-Outside a page, a section is named by its anchor (`docs/operate/aws.md#variants`), or by its heading in quotes after a comma.
+Outside a page, a section is named by its anchor (`docs/operate/aws.md#deploy-a-stack`), or by its heading in quotes after a comma.
 """
 
 import posixpath

@@ -87,7 +87,7 @@ def test_flink_sql_reads_and_writes_with_the_settings_of_the_guide(broker, regis
     context = SerializationContext("raw", MessageField.VALUE)
     write, read = avro(client_of(registry), {"id": "string", "note": "string"})
     produce(broker, "raw", [(None, write(NEW, context))])
-    shown = re.search(r"## Flink\n.*?```sql\n(.*?)```", (ROOT / "docs/guides/clients/tools.md").read_text(), re.S)[1]
+    shown = re.search(r"## Flink\n.*?```sql\n(.*?)```", (ROOT / "docs/guides/clients.md").read_text(), re.S)[1]
     settings = shown.replace("http://registrar:8081", registry[0]).replace("ID:SECRET", registry[1])
     kafka = (f"'connector' = 'kafka', 'properties.bootstrap.servers' = '{broker}', 'scan.startup.mode' = 'earliest-offset', "
              "'scan.bounded.mode' = 'latest-offset'")

@@ -1,4 +1,4 @@
-"""Confluent's own Java client and Avro serializer, against an open and a closed registry: `docs/guides/clients/java.md`."""
+"""Confluent's own Java client and Avro serializer, against an open and a closed registry: `docs/guides/clients.md`."""
 import subprocess
 
 from jvm import ANY_PORT, HERE, Serve, closed_registry, java, output

@@ -1,4 +1,4 @@
-//! Settings of `serve` under Confluent's names, from `SCHEMA_REGISTRY_*` and `--properties` (`docs/start/install.md`).
+//! Settings of `serve` under Confluent's names, from `SCHEMA_REGISTRY_*` and `--properties` (`docs/guides/migrate.md`).
 //!
 //! Each one is followed, named as ignored, or refused. Only the values of followed settings are printed: others may be secret.
 

@@ -1,4 +1,4 @@
-//! The sizes of pages (`docs/reference/pagination.md`).
+//! The sizes of pages (`docs/reference/limits.md#pagination`).
 
 use crate::kinds::Number;
 use crate::setting::settings;
