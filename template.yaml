@@ -102,7 +102,7 @@ Parameters:
   StreamArn: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:dynamodb:[a-z0-9-]+:[0-9]{12}:table/[\w.-]+/stream/[\w.:-]+)?',
     Description: "With Changes=true, the stream of an ExistingTable. It may have any view type." }
   ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
-    Description: "Name of the table to use. If empty, the stack has a table of its own, empty at first. A stack of 0.1.0 must set it." }
+    Description: "Name of the table to use. If empty, the stack has a table of its own, empty at first." }
   ReplicaRegion: { Type: String, Default: "", AllowedPattern: "([a-z]+(-[a-z]+)+-[0-9]+)?",
     Description: "A second region for the stack's own table. Empty for none." }
   MaxReadUnits: { Type: String, Default: "none", AllowedPattern: "none|[1-9][0-9]*",

@@ -11,6 +11,7 @@ from serve.checks import Checks
 from serve.process import ROOT, Serve
 
 SNIPPET = re.compile(r"^```\w+\n(.*?)^```\n\nIt prints `(.*?)`", re.S | re.M)
+LINKED = re.compile(r"\]\(\.\./\.\./(tests/\S+)\).*\nIt prints `(.*?)`")
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")).resolve() / "clients-rust"
 
 
@@ -32,7 +33,9 @@ def main(language):
     checks = Checks()
     section = (ROOT / "docs/guides/clients.md").read_text().split("\n## %s\n" % language.title())[1].split("\n## ")[0]
     snippets = SNIPPET.findall(section)
-    assert snippets and 2 * len(snippets) == section.count("```"), "a snippet does not say what it prints"
+    assert 2 * len(snippets) == section.count("```"), "a snippet does not say what it prints"
+    snippets += [((ROOT / path).read_text(), shown) for path, shown in LINKED.findall(section)]
+    assert snippets, "the section has no example"
     for number, (code, shown) in enumerate(snippets, 1):
         with tempfile.TemporaryDirectory() as work, Serve("--listen", "127.0.0.1:0", "--in-memory") as server:
             printed = subprocess.check_output(command_of(language, code, Path(work)), cwd=ROOT / "tests/clients" / language, text=True,

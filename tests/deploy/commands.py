@@ -13,7 +13,7 @@ from serve.paths import ROOT
 
 
 def options(line):
-    command, *arguments = shlex.split(line)[1:]
+    command, *arguments = shlex.split(line, comments=True)[1:]
     with cli.make_context("sam", [command]) as parent:
         return cli.get_command(parent, command).make_context(command, arguments, parent=parent).params
 
@@ -56,8 +56,8 @@ def the_builds_for_this_machine_have_their_own_folders(_):
 
 @on("default")
 def the_documented_commands_have_valid_parameters(_):
-    text = "".join(page.read_text() for page in [*sorted(ROOT.glob("docs/operate/*.md")), ROOT / "CHANGELOG.md"])
-    text = text.replace("\\\n", "")
+    text = "".join(page.read_text() for page in [*sorted(ROOT.glob("docs/operate/*.md")), ROOT / "CHANGELOG.md", ROOT / "README.md"])
+    text = text.replace("\\\n", "").replace("$ENDPOINT", "vpce-0abc").replace("YOUR_IP", "203.0.113.7")
     with built():
         deploys = [options(line) for line in re.findall(r"^ *(sam deploy .*)", text, re.M) if "emulator" not in line]
     same({deploy["config_env"] for deploy in deploys}, set(VARIANTS))

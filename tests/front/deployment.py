@@ -59,7 +59,7 @@ class Deployment:
 
     @functools.cached_property
     def admin_key(self):
-        """The first key, made as docs/operate/aws-access.md says."""
+        """The first key, made as docs/operate/aws.md says."""
         command = [binary(), "keys", "create", "--table", self.table, "--endpoint", self.cloud.url, "--region", REGION,
                    "--principal", "admin", "--role", "administrator"]
         made = subprocess.run(command, env=clean_env(stand_in.CREDENTIALS), capture_output=True, text=True, timeout=60)
