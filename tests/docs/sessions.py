@@ -73,11 +73,12 @@ def fits(shown, real):
     return ("[exit " in shown) == ("[exit " in real) and re.fullmatch(pattern, real, re.S)
 
 
-def check(page, update):
-    """Returns the number of commands, and of those with another output."""
+def check(page, update, before=()):
+    """Returns the number of commands, and of those with another output. The commands `before` run first, and are not compared."""
     text = page.read_text()
     steps = [step for block in BLOCK.finditer(text) for step in STEP.finditer(text, *block.span(1))]
-    outputs = play([re.sub(r"\n> ?", "\n", step[1]).rstrip() for step in steps], Path(__file__).parent / "files" / page.stem)
+    commands = [re.sub(r"\n> ?", "\n", step[1]).rstrip() for step in steps]
+    outputs = play([*before, *commands], Path(__file__).parent / "files" / page.stem)[len(before):]
     wrong = [(step, real) for step, real in zip(steps, outputs) if not fits(step[2], real)]
     for step, real in wrong:
         print("%s: $ %s--- shown\n%s--- as it runs\n%s" % (page.name, step[1], step[2], real))

@@ -1,4 +1,4 @@
-"""The commands of docs/operate/aws-variants.md by the real cargo-lambda, and what a function says that lacks something."""
+"""The commands of README.md by the real cargo-lambda, and what a function says that lacks something."""
 import json
 import re
 import shutil
@@ -28,8 +28,7 @@ def url_of(cloud, function):
 
 
 def test_four_commands_lead_to_a_url_that_needs_a_key(cloud, built):
-    section = (ROOT / "docs/operate/aws-variants.md").read_text().partition("## Deploy with `cargo lambda deploy`")[2]
-    _, commands = re.findall(r"^```\n(.*?)^```", section, re.S | re.M)[:2]
+    commands = re.search(r"^cd functions/write && cargo lambda build .*?\n(.*?)^```", (ROOT / "README.md").read_text(), re.S | re.M)[1]
     assert len(commands.splitlines()) == 4
     key = re.search(r"^rk_\w+", cloud.run("bash", "-ec", commands, env=built, cwd=FOLDER), re.M)[0]
     url = url_of(cloud, "registrar-write")
