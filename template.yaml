@@ -62,9 +62,9 @@ Parameters:
     Description: "VPC endpoints of execute-api, separated by commas. If set, the API is private, and only they may call it." }
   # A stage cannot exceed the account's quota, whose smallest default is a rate of 2,500 with a burst of 1,250.
   ThrottlingRate: { Type: Number, Default: 2000, MinValue: 1,
-    Description: "Requests per second that the API accepts." }
+    Description: "Requests per second that the API accepts for each route and method. It is a target, and does not cap the bill." }
   ThrottlingBurst: { Type: Number, Default: 1250, MinValue: 1,
-    Description: "Requests above the rate that the API accepts at once." }
+    Description: "Requests above the rate that the API accepts at once, for each route and method." }
   StageName: { Type: String, Default: prod, AllowedPattern: "[A-Za-z0-9_]+",
     Description: "Last part of the default URL." }
   BasePath: { Type: String, Default: "", AllowedPattern: "(/[A-Za-z0-9._~/-]*[A-Za-z0-9._~-])?",
@@ -1126,7 +1126,10 @@ Resources:
     Condition: HasAlarms
     Properties:
       <<: *burstAlarm
-      AlarmDescription: API Gateway refuses requests
+      AlarmDescription: !If
+        - LogsAccess
+        - API Gateway throttles requests (429)
+        - API Gateway throttles requests (429), or refuses callers (401, 403), such as those outside the allowed networks
       Threshold: !If [LogsAccess, 1, 50]
       Metrics: !If
         - LogsAccess

@@ -11,7 +11,7 @@ locals {
       metrics     = { for key in local.behind_api : key => { name = "Throttles", dimensions = { FunctionName = "${var.name}-${key}" } } }
     }
     gateway = {
-      description = "API Gateway refuses requests"
+      description = "API Gateway throttles requests (429), or refuses callers (401, 403), such as those outside the allowed networks"
       threshold   = 50
       expression  = "requests - FILL(relayed, 0)"
       namespace   = "AWS/ApiGateway"

@@ -100,7 +100,7 @@ locals {
 }
 
 # The body names no TLS policy. Importing one leaves the API updating for about 15 minutes, for which provider 6.46 does not wait,
-# and providers with the argument `endpoint_access_mode` would try to remove the mode again.
+# and providers with the argument `endpoint_access_mode` would try to remove the mode again. tls_override.tf.example is for those.
 resource "aws_api_gateway_rest_api" "this" {
   name = var.name
   body = jsonencode(merge(local.body, local.servers))

@@ -355,13 +355,13 @@ variable "base_path" {
 }
 
 variable "throttling_rate" {
-  description = "Requests per second that the API accepts."
+  description = "Requests per second that the API accepts for each route and method. It is a target, and does not cap the bill."
   type        = number
   default     = 2000
 }
 
 variable "throttling_burst" {
-  description = "Requests above the rate that the API accepts at once."
+  description = "Requests above the rate that the API accepts at once, for each route and method."
   type        = number
   default     = 1250
 }

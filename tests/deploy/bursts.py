@@ -103,3 +103,9 @@ def with_the_access_log_the_alarm_counts_each_429(variant):
     (query,), (counted,) = alarm["Metrics"], counter["MetricTransformations"]
     same(query["MetricStat"]["Metric"], {"Namespace": counted["MetricNamespace"], "MetricName": counted["MetricName"]})
     same(alarm["Threshold"], 1)
+
+
+@on(*APIS)
+def the_alarm_names_403_only_if_it_counts_them(variant):
+    alarms = [Stack(variant, AlarmTopicArn=TOPIC, AccessLog=logged).all("Alarm")["GatewayThrottleAlarm"] for logged in ("false", "true")]
+    same(["403" in alarm["AlarmDescription"] for alarm in alarms], [True, False])

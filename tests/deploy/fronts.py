@@ -1,5 +1,7 @@
 """Who can reach each variant."""
-from deploy.stack import APIS, CERTIFICATE, OWN_AUTHORIZER, POOL, TOPIC, TRUST_STORE, UI, VARIANTS, Stack, on, refuses, same
+import re
+
+from deploy.stack import APIS, CERTIFICATE, OWN_AUTHORIZER, POOL, TOPIC, TRUST_STORE, UI, VARIANTS, Stack, on, refuses, same, source
 
 MODES = [{}, {"Access": "iam"}, POOL, OWN_AUTHORIZER, {"Access": "report-only"}, {"Access": "anonymous"}]
 
@@ -76,6 +78,16 @@ def a_custom_domain_verifies_certificates_if_asked(variant):
     same(stack.one("BasePathMapping"), {"DomainName": "<Domain>", "RestApiId": "abc", "Stage": "prod"})
 
 
+@on("private-domain")
+def a_private_domain_leads_only_its_endpoint_to_the_stage(variant):
+    stack, domain = Stack(variant), {"DomainNameArn": "<Domain.DomainNameArn>"}
+    same(stack.one("DomainNameV2")["EndpointConfiguration"], {"Types": ["PRIVATE"]})
+    same([(one["Effect"], one.get("Condition")) for one in stack.one("DomainNameV2")["Policy"]["Statement"]],
+         [("Deny", {"StringNotEquals": {"aws:SourceVpce": "vpce-0a"}}), ("Allow", None)])
+    same(stack.one("BasePathMappingV2"), domain | {"RestApiId": "abc", "Stage": Stack("private").values["StageName"]})
+    same(stack.one("DomainNameAccessAssociation"), domain | {"AccessAssociationSourceType": "VPCE", "AccessAssociationSource": "vpce-0a"})
+
+
 @on("default")
 def the_way_around_a_custom_domain_can_be_closed(variant):
     for value, disabled in (("true", False), ("false", True)):
@@ -88,6 +100,14 @@ def the_api_demands_tls_1_2(variant):
     stack, wanted = Stack(variant), ["SecurityPolicy_TLS13_1_2_2021_06", "BASIC"]
     same([stack.one("RestApi")[name] for name in ("SecurityPolicy", "EndpointAccessMode")], wanted)
     same([stack.body["x-amazon-apigateway-" + name] for name in ("security-policy", "endpoint-access-mode")], wanted)
+
+
+@on("default")
+def the_override_gives_the_api_of_terraform_the_same_tls_policy(variant):
+    override, api = source("infra/terraform/tls_override.tf.example").read_text(), Stack(variant).one("RestApi")
+    assert re.search(r"^resource .*", override, re.M)[0] in source("infra/terraform/api.tf").read_text()
+    same(dict(re.findall(r'(\w+) += "(.*)"', override)),
+         {"security_policy": api["SecurityPolicy"], "endpoint_access_mode": api["EndpointAccessMode"]})
 
 
 @on(*APIS)

@@ -13,7 +13,7 @@ COMMAND = "REGISTRAR_WRITE_DOCS=1 tests/run template"
 MAIN = "template.yaml"
 # These share most parameters with the main template, which describes them.
 VARIANTS = ["infra/load-balancer.yaml", "infra/function-url.yaml"]
-ADDITIONS = ["infra/custom-domain.yaml", "infra/dashboard.yaml", "infra/metrics.yaml"]
+ADDITIONS = ["infra/custom-domain.yaml", "infra/private-domain.yaml", "infra/dashboard.yaml", "infra/metrics.yaml"]
 
 
 def parameters(template):

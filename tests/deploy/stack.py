@@ -36,7 +36,9 @@ VARIANTS = {
     "function-url": ("infra/function-url.yaml", {"ExistingTable": "schemas"}),
 }
 # Templates without functions.
-ADDITIONS = {"custom-domain": ("infra/custom-domain.yaml", {"ApiId": "abc", "DomainName": "a.example", "CertificateArn": CERTIFICATE})}
+DOMAIN = {"ApiId": "abc", "DomainName": "a.example", "CertificateArn": CERTIFICATE}
+ADDITIONS = {"custom-domain": ("infra/custom-domain.yaml", DOMAIN),
+             "private-domain": ("infra/private-domain.yaml", DOMAIN | {"VpcEndpointId": "vpce-0a"})}
 UI = {"Ui": "true"}
 APIS = ("default", "private", "replica")
 PSEUDO = {"AWS::Partition": "aws", "AWS::Region": "us-east-1", "AWS::AccountId": "111122223333", "AWS::StackName": "registrar",

@@ -114,7 +114,7 @@ def compare(run, state):
         equal(rights, with_ui_key(statements_of(stack, key)), "rights of " + key)
     for key in ("function", "gateway") if "alarm_topic_arn" in RUNS[run] else ():
         ours, theirs = made[f'aws_cloudwatch_metric_alarm.throttles["{key}"]'], stack.all("Alarm")[key.title() + "ThrottleAlarm"]
-        for name in ("threshold", "comparison_operator", "evaluation_periods", "datapoints_to_alarm", "alarm_actions"):
+        for name in ("threshold", "comparison_operator", "evaluation_periods", "datapoints_to_alarm", "alarm_actions", "alarm_description"):
             equal(ours[name], theirs[parameter_name(name)], f"{name} of the {key} alarm")
         equal(sorted(one["expression"] or "{metric_name} {stat}".format(**one["metric"][0]) for one in ours["metric_query"]),
               sorted(one.get("Expression") or "{Metric[MetricName]} {Stat}".format(**one["MetricStat"]) for one in theirs["Metrics"]),
