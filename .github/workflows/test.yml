@@ -40,7 +40,7 @@ jobs:
           sudo apt-get -qq update
           sudo apt-get -qq install --no-install-recommends fonts-inter fonts-dejavu-core
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: tests/run ${{ (github.event_name == 'schedule' || inputs.long) && '--long' || '' }}
+      - run: ${{ (github.event_name == 'schedule' || inputs.long) && 'tests/run --long' || '.ci/run' }}
       - if: failure()
         uses: actions/upload-artifact@v5
         with: { name: test-logs, path: target/test-logs }

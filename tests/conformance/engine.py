@@ -58,18 +58,18 @@ def second_opinion(endpoints, **variables):
     return program("registrar-conformance/second_opinion", REGISTRAR_CASES_ENDPOINTS=endpoints, **variables)
 
 
-def results(endpoints, name, prefix, filters):
+def results(endpoints, name, filters):
     """The result of each test, by module and name."""
     lines = program(name, "--skip", "embedded::", *filters, REGISTRAR_TEST_ENDPOINTS=endpoints)[1]
-    found = {prefix + done[1]: done[2] == "ok" for line in lines if (done := re.match(r"test (\S+) \.\.\. (\w+)", line))}
+    found = {done[1].removeprefix("operations::"): done[2] == "ok" for line in lines if (done := re.match(r"test (\S+) \.\.\. (\w+)", line))}
     return found if any(line.startswith("test result: ") for line in lines) else {**found, name: False}
 
 
 def store_tests(folder, endpoints, lists):
     """How many tests are equal, how many are excepted, and what is wrong."""
-    runs = [("registrar-registry/operations", "", [module + "::" for module in modules]) for modules in lists]
+    runs = [("registrar-registry/it", ["operations::" + module + "::" for module in modules]) for modules in lists]
     with ThreadPoolExecutor(SERVERS) as pool:
-        outputs = pool.map(lambda run: results(endpoints, *run), [*runs, ("registrar-harness/wrappers", "wrappers::", [])])
+        outputs = pool.map(lambda run: results(endpoints, *run), [*runs, ("registrar-harness/it", ["wrappers::"])])
     found, excepted = {name: ok for output in outputs for name, ok in output.items()}, exceptions(folder)
     wrong = ["%s fails" % name for name, ok in found.items() if not ok and name not in excepted]
     wrong += ["%s passes, and was to fail: %s" % (name, excepted[name]) for name, ok in found.items() if ok and name in excepted]

@@ -1,7 +1,7 @@
 """Installs what is needed, and runs the stages. docs/internals/testing.md says what each one shows.
 
-Needs Rust, a C compiler, make, Python 3.11 or later, Node 20 or later with npm, Go, Java with Maven and micromamba; of the network only their
-package registries. A stage that lacks a tool is left out. With CI=true the tool is installed, or the stage fails.
+Without arguments it needs only Rust, a C compiler and Python 3.11 or later. --rest and --long also need Node 20 or later with npm, Go, Java
+with Maven and micromamba. A stage that lacks a tool is left out. With CI=true the tool is installed, or the stage fails.
 
   REGISTRAR_SHARED         a folder with more test data (../shared); a note says what is left out without it
   REGISTRAR_BIN            the program under test, if it is not the one that the run builds
@@ -11,30 +11,42 @@ Logs are in target/test-logs, where `progress` gets a line for each stage that h
 """
 import argparse
 import os
+import re
 import signal
 import sys
+import textwrap
 import time
 from dataclasses import replace
 
 import environment
 from execute import Executor, Outcome, Verdict, lines_from
-from places import LOGS
+from places import LOGS, ROOT
+from record import Record, narrowing
 from schedule import run_all
-from stage import Size, Stage, plan
-from stages import STAGES
+from stage import Size, Stage, part_of, plan
+from stages import STAGES, test_programs
 
 # More stages at a time would only wait for the compiler.
 MOST_SLOTS = 4
+
+
+def part(text: str) -> tuple[int, int]:
+    numbers = re.fullmatch(r"(\d+)/(\d+)", text)
+    if not numbers or not 1 <= int(numbers[1]) <= int(numbers[2]):
+        raise argparse.ArgumentTypeError(f"{text} is not a part such as 1/4")
+    return int(numbers[1]), int(numbers[2])
 
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser("tests/run", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("stages", nargs="*", metavar="STAGE", help="run only these; what they need is built first")
     parser.add_argument("--list", action="store_true", help="print the names of the stages, and run none")
+    parser.add_argument("--part", type=part, metavar="N/M", help="with --long: run only the Nth of M parts")
     sizes = parser.add_mutually_exclusive_group()
     for flag, size, text in (
-        ("--quick", Size.QUICK, "lints, unit tests, and the conformance cases in the process"),
-        ("--long", Size.LONG, "the default run on the release build, with every proof at its full size, limits of time, and `cargo install`"),
+        ("--quick", Size.QUICK, "linters, unit tests and the conformance cases"),
+        ("--rest", Size.REST, "what CI runs after the default run: linters, more clients, the commands, the browser and deployments"),
+        ("--long", Size.LONG, "every stage at its full size, on the installed program; it goes on with those that have not passed on this tree"),
         ("--long-only", Size.LONG_ONLY, "only what --long adds"),
     ):
         sizes.add_argument(flag, dest="size", action="store_const", const=size, default=Size.DEFAULT, help=text)
@@ -42,6 +54,8 @@ def arguments() -> argparse.Namespace:
     names = [stage.name for stage in STAGES]
     if unknown := [name for name in given.stages if name not in names]:
         parser.error(f"no stage {unknown[0]}; there are: {' '.join(names)}")
+    if given.part and (given.size is not Size.LONG or given.stages):
+        parser.error("--part divides --long, and takes no names of stages")
     return given
 
 
@@ -49,7 +63,7 @@ def row(name: str, outcome: Outcome) -> str:
     return f"{name:<14} {outcome.verdict.value:<8} {outcome.seconds:5.0f} s {outcome.processor_seconds:5.0f} s"
 
 
-def report(outcomes: dict[str, Outcome], seconds: float) -> None:
+def report(outcomes: dict[str, Outcome], seconds: float, notes: list[str]) -> None:
     logs = [LOGS / f"{name}.log" for name in outcomes]
     proofs = [line.removeprefix("proof: ") for log in logs if log.exists() for line in lines_from(log) if line.startswith("proof: ")]
     if proofs:
@@ -61,26 +75,52 @@ def report(outcomes: dict[str, Outcome], seconds: float) -> None:
     processor = sum(outcome.processor_seconds for outcome in outcomes.values())
     print(f"== stages, with elapsed and processor time; in all {seconds:.0f} s and {processor:.0f} s")
     print(*(row(name, outcome) for name, outcome in outcomes.items()), sep="\n")
+    for note in notes:
+        print(textwrap.fill(note, 120, break_on_hyphens=False, subsequent_indent="   "))
     count = [outcome.verdict for outcome in outcomes.values()].count
     skipped = f", {count(Verdict.LEFT_OUT)} skipped" if count(Verdict.LEFT_OUT) else ""
     print(f"{count(Verdict.PASSED)} passed, {count(Verdict.FAILED)} failed{skipped}")
 
 
 def table(is_long: bool) -> list[Stage]:
-    """The program under test is the one that the caller has named, in a long run the release build, and else that of `programs`."""
+    """The program under test is the one that the caller has named, in a long run the installed one, and else that of `programs`."""
     def needs(stage: Stage) -> list[str]:
         if "REGISTRAR_BIN" in os.environ and not stage.compiles:
-            return [need for need in stage.needs if need not in ("programs", "release")]
+            runs_rust = any(stage.name == other.name for other in test_programs())
+            return [need for need in stage.needs if runs_rust or need not in ("programs", "cargo-install")]
         waits_for_release = is_long and "programs" in stage.needs and not stage.compiles
-        return [*stage.needs, "release"] if waits_for_release else list(stage.needs)
+        return [*stage.needs, "cargo-install"] if waits_for_release else list(stage.needs)
 
     return [replace(stage, needs=needs(stage)) for stage in STAGES]
+
+
+def left_out(size: Size) -> list[str]:
+    """Says what a run of this size lacks, and how to run it."""
+    default, rest, long = ([stage.name for stage in plan(STAGES, each, [])] for each in (Size.DEFAULT, Size.REST, Size.LONG))
+    for_ci = "== not in this run; `tests/run --rest` has them: " + " ".join(name for name in rest if name not in default)
+    only_long = " ".join(name for name in long if name not in default + rest)
+    for_long = f"== not in this run; `tests/run --long` has them, and every sample at its full size: {only_long}"
+    return {Size.DEFAULT: [for_ci, for_long], Size.REST: [for_long]}.get(size, [])
+
+
+def pending(record: Record, number: int = 1, parts: int = 1) -> list[str]:
+    passed = record.passed()
+    return [name for name in part_of([stage.name for stage in STAGES], number, parts) if name not in passed]
+
+
+def standing(record: Record) -> list[str]:
+    notes = [f"== this run is not recorded, because {name} is set" for name in narrowing(os.environ)[:1]]
+    if names := pending(record):
+        return [*notes, f"== {len(names)} stages of --long have not passed on tree {record.tree}: {' '.join(names)}"]
+    return [*notes, f"== all {len(STAGES)} stages of --long have passed on tree {record.tree}; to run them again, remove {record.folder}"]
 
 
 def main() -> int:
     given = arguments()
     is_long = given.size in (Size.LONG, Size.LONG_ONLY)
-    stages = plan(table(is_long), given.size, given.stages)
+    record = Record(ROOT, LOGS) if given.size is Size.LONG else None
+    names = pending(record, *(given.part or ())) if record and not given.stages else given.stages
+    stages = [] if record and not names else plan(table(is_long), given.size, names)
     if given.list:
         print(*(stage.name for stage in (STAGES if given.size is Size.DEFAULT and not given.stages else stages)), sep="\n")
         return 0
@@ -90,7 +130,6 @@ def main() -> int:
     LOGS.mkdir(parents=True, exist_ok=True)
     for stage in stages:
         (LOGS / f"{stage.name}.log").unlink(missing_ok=True)
-    (LOGS / "began").touch()
     (LOGS / "progress").write_text("")
     began = time.monotonic()
 
@@ -98,6 +137,8 @@ def main() -> int:
         outcome = executor.run(stage, environment.of_stage(env, stage.needs))
         with (LOGS / "progress").open("a") as progress:
             print(f"{row(stage.name, outcome)}, ended after {time.monotonic() - began:.0f} s", file=progress)
+        if record and not narrowing(os.environ):
+            record.note(stage.name, outcome.verdict is Verdict.PASSED)
         if sys.stdout.isatty() or outcome.verdict is Verdict.FAILED:
             print(row(stage.name, outcome), flush=True)
         return outcome
@@ -106,7 +147,8 @@ def main() -> int:
         signal.signal(number, lambda received, _: sys.exit(128 + received))
     # One more than there are processors, because many stages mostly wait.
     outcomes = run_all(stages, min((os.cpu_count() or 1) + 1, MOST_SLOTS), run, executor.stop)
-    report(outcomes, time.monotonic() - began)
+    notes = standing(record) if record else [] if given.stages else left_out(given.size)
+    report(outcomes, time.monotonic() - began, notes)
     return int(any(outcome.verdict is Verdict.FAILED for outcome in outcomes.values()))
 
 

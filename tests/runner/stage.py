@@ -12,6 +12,8 @@ class Size(enum.Enum):
 
     QUICK = enum.auto()
     DEFAULT = enum.auto()
+    # What CI runs after the default run.
+    REST = enum.auto()
     LONG = enum.auto()
     LONG_ONLY = enum.auto()
 
@@ -21,9 +23,9 @@ class Stage:
     """Steps are commands of bash, run in the root of the repository. A step that fails does not stop the next one."""
 
     name: str
-    # Steps of the default run and of the long one.
+    # Steps of every run that has the stage.
     steps: Sequence[str] = ()
-    # Steps of the default run alone: a part of what `long` does.
+    # Steps of a run that is not long: a part of what `long` does.
     sample: Sequence[str] = ()
     # What the long run adds.
     long: Sequence[str] = ()
@@ -37,8 +39,8 @@ class Stage:
     timed: bool = False
     # It is a part of `--quick`.
     quick: bool = False
-    # Neither the default run nor the long one has it.
-    on_request: bool = False
+    # It is a part of the default run, so it needs only Rust, a C compiler and Python.
+    core: bool = False
 
     def sized(self, size: Size) -> "Stage":
         """Returns the stage with only the steps of such a run."""
@@ -54,7 +56,9 @@ def plan(table: Sequence[Stage], size: Size, names: Sequence[str]) -> list[Stage
             return stage.name in names
         if size is Size.QUICK:
             return stage.quick
-        return bool(stage.sized(size).steps) and not stage.on_request
+        if size is Size.DEFAULT:
+            return stage.core
+        return bool(stage.sized(size).steps) and not (size is Size.REST and stage.core)
 
     chosen: list[Stage] = []
     needed: set[str] = set()
@@ -64,3 +68,8 @@ def plan(table: Sequence[Stage], size: Size, names: Sequence[str]) -> list[Stage
             chosen.append(stage.sized(size) if stage.sized(size).steps else stage.sized(Size.LONG))
             needed.update(stage.needs)
     return chosen[::-1]
+
+
+def part_of(names: Sequence[str], number: int, parts: int) -> list[str]:
+    """Deals the stages out in turn, because slow ones stand together in the table. The first part is number 1."""
+    return list(names[number - 1::parts])

@@ -1,20 +1,20 @@
 """The table of stages. Of those that are ready, the first one starts: stages that mostly wait stand before those that compute."""
 from shlex import quote
 
+from environment import commit
 from places import ROOT, SHARED, TARGET, VENV
 from stage import LEFT_OUT, Stage
 
 RUST = "python3 tests/runner/rust.py"
+COMMIT = f"REGISTRAR_COMMIT={commit()}"
 LINT = "python3 tests/runner/lint.py"
 PYTEST = "python -m pytest -q -rfEs -p no:cacheprovider"
 TEMPLATES = ["template.yaml", "infra/load-balancer.yaml", "infra/function-url.yaml"]
 LIBRARIES = "--locked --quiet -p registrar-formats -p registrar-codecs"
 HELM = "tests/integration/test_helm.py"
-FRONTS = "lambda_rest_api,lambda_function_url,lambda_load_balancer,serve"
 # What most stages need: the program, and tests/.venv, which is the first folder of their PATH.
 PROGRAM = ["python", "programs"]
-PROOFS = ["programs", "test-build"]
-ENGINES = [*PROGRAM, "test-build"]
+PROOFS = ["programs"]
 
 
 def target(name: str) -> str:
@@ -33,24 +33,25 @@ def unless_set(name: str, value: str) -> str:
     return f'{name}="${{{name}:-{value}}}"'
 
 
-def proof(program: str) -> str:
-    return f"{RUST} run {program}"
+def proof(package: str, filters: str = "") -> str:
+    """One test after the other, so that the figures that they print do not mix."""
+    return f"{RUST} run {package}/it --quiet --show-output --test-threads=1 {filters}"
 
 
 def without_program() -> list[Stage]:
     """These run beside the first build."""
     return [
-        Stage("fmt", ["cargo fmt --all --check", "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml"], quick=True),
+        Stage("fmt", ["cargo fmt --all --check", "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml"], quick=True, core=True),
         Stage("python", ["python3 tests/runner/tools.py python"]),
         Stage("tidy", ["python3 -m unittest discover --quiet -s tests/tidy", "python3 tests/tidy/tidy.py", "python3 tests/tidy/manual_size.py"],
-              quick=True),
+              quick=True, core=True),
         Stage("lint", [f"{LINT} python"], tools=["python-lint"], needs=["python"], quick=True),
         Stage("shellcheck", [f"{LINT} shell"], tools=["shellcheck"], quick=True),
         Stage("eslint", [f"{LINT} javascript"], tools=["node-lint"], quick=True),
         Stage("runner", [f"{PYTEST} tests/runner"], needs=["python"]),
         Stage("licences", ["cargo-deny --locked --log-level warn check --hide-inclusion-graph licenses bans sources"], needs=["python"]),
         Stage("template", ["cfn-lint template.yaml infra/*.yaml infra/local/template.yaml"], sample=["python tests/deploy/run.py --first-variant"], needs=["python"],
-              long=["python tests/deploy/run.py", *(f"sam validate --lint --region us-east-1 --template {name}" for name in TEMPLATES)]),
+              long=["python tests/deploy/run.py", *(f"sam validate --lint --region us-east-1 --template {name}" for name in TEMPLATES)], core=True),
         # A check that is skipped has its reason in the resource. A template that checkov cannot parse is a failure, too.
         Stage("checkov", long=[f"CKV_PARSE_ERROR_FAIL=true CKV_SKIP_PACKAGE_UPDATE_CHECK=true {venv('checkov', 'checkov')} --skip-download "
                                "--quiet --compact --framework cloudformation --file template.yaml infra/*.yaml"],
@@ -66,32 +67,25 @@ def without_program() -> list[Stage]:
         Stage("libfuzzer", [f"cargo metadata --locked --format-version 1 --manifest-path tests/fuzz/libfuzzer_{name}/Cargo.toml >/dev/null"
                             for name in ("formats", "server")],
               long=["cargo check --locked --quiet --bins --no-default-features --manifest-path tests/fuzz/libfuzzer_formats/Cargo.toml"]),
-        Stage("rust-client", long=["python3 tests/runner/tools.py rust-client"]),
     ]
 
 
 def compilations() -> list[Stage]:
-    """rust.py says how these share their work."""
+    """`programs`, `sam` and the doctests share one build."""
     return [
-        Stage("programs", [f"{RUST} compile_programs"], compiles=True),
-        Stage("release", long=[f"{RUST} compile_release"], needs=["programs"], compiles=True),
-        Stage("sam", [f"{RUST} sam"], needs=PROGRAM, compiles=True),
-        Stage("test-build", [f"{RUST} compile_tests"], compiles=True),
-        Stage("doctests", [f"{RUST} doctests"], compiles=True, quick=True),
-        Stage("clippy", [f"{RUST} clippy"], compiles=True, quick=True),
-        Stage("compiles", [f"{RUST} compilations"], compiles=True),
+        Stage("programs", [f"{COMMIT} {RUST} build"], compiles=True),
+        Stage("sam", needs=PROGRAM, compiles=True, core=True, steps=[
+            f"{COMMIT} SAM_BUILD_MODE=debug sam build --template template.yaml --build-dir {target('sam')} "
+            "--parameter-overrides Architecture=x86_64"]),
+        # Lints are warnings in the workspace, so that a build never stops on one.
+        Stage("clippy", [f"{RUST} cargo clippy --lib --bins --tests --examples -- -D warnings"], compiles=True, quick=True),
+        Stage("cargo-install", long=[f"{RUST} install"], needs=["programs"], compiles=True),
         # As a user builds it: optimized for size, with zig as the C compiler. It shares nothing with the other builds.
         Stage("arm64", compiles=True, tools=["arm64"], needs=PROGRAM, long=[
             f"env -u CARGO_LAMBDA_GLOBAL CARGO_TARGET_DIR={target('arm64')} sam build WriteFunction --build-dir {target('sam-arm64')} "
             f"&& python tests/lambda/arm64.py {target('sam-arm64/WriteFunction/bootstrap')}"]),
-        # The default run has the same example as a doctest.
-        Stage("library-example", long=[f"python3 tests/install/library_example.py {target('library-example')}"], compiles=True),
-        Stage("serializers-example", long=[f"python tests/install/serializers_example.py {target('library-example')}"], compiles=True,
-              needs=PROGRAM),
-        # From the last commit, with the features and in a folder of its own: the first time, its processor time is that of a clean build.
-        Stage("cargo-install", compiles=True, tools=["curl"], long=[
-            f"cargo install --locked --force --git {quote(ROOT.as_uri())} registrar --root {target('installed')} "
-            f"--target-dir {target('install')} && REGISTRAR_BIN={target('installed/bin/registrar')} python3 tests/clients/readme.py"]),
+        Stage("serializers-example", compiles=True, needs=PROGRAM,
+              long=[f"python tests/install/{name}_example.py {target('library-example')}" for name in ("library", "serializers")]),
     ]
 
 
@@ -102,7 +96,7 @@ def with_program() -> list[Stage]:
     transfer = f"{PYTEST} -s tests/transfer"
     no_cases = f"echo {quote(f'left out: there is no {SHARED}/cases')}; exit {LEFT_OUT}"
     return [
-        Stage("process", ["python tests/serve/durability/process.py"], needs=PROGRAM),
+        Stage("process", ["python tests/serve/durability/process.py"], needs=PROGRAM, core=True),
         Stage("integration", sample=[f"{integration} -m 'not long'"], long=[integration], tools=["curl"], needs=PROGRAM),
         Stage("messages", sample=[messages], long=[f"REGISTRAR_LONG=1 {messages}"], needs=PROGRAM),
         Stage("protobuf-suite", long=[f"{PYTEST} -s tests/codecs/test_protobuf_suite.py"], tools=["node-codecs", "glibc"], needs=PROGRAM),
@@ -112,23 +106,24 @@ def with_program() -> list[Stage]:
         Stage("access", scripts("serve/access", "tls credentials commands audit pages"), tools=["curl"], needs=PROGRAM),
         Stage("readme", ["python tests/clients/readme.py", "python tests/docs/sessions.py", "python tests/docs/mentions.py"],
               tools=["curl"], needs=PROGRAM),
-        Stage("cli", scripts("cli", "connections schemas"), needs=PROGRAM),
+        Stage("cli", scripts("cli", "connections schemas"), needs=PROGRAM, core=True),
         Stage("transfer", sample=[f"{unless_set('REGISTRAR_IMPORT_HISTORIES', '1')} {unless_set('REGISTRAR_IMPORT_SUBJECTS', '1200')} {transfer}"],
               long=[transfer], needs=PROGRAM),
         Stage("restore", ["python tests/deploy/restore_drill.py"], needs=PROGRAM),
         Stage("front", ["python tests/front/run.py"], needs=PROGRAM),
         Stage("cases", [f"[ -d {quote(f'{SHARED}/cases')} ] || {{ {no_cases}; }}; python tests/conformance/shared_cases.py"],
-              needs=PROGRAM),
+              needs=PROGRAM, core=True),
         Stage("metrics", [*scripts("metrics", "scrape traces census"), *scripts("metrics", "functions", venv("ministack"))],
               tools=["python-ministack"], needs=PROGRAM),
         Stage("prometheus", long=[f"{PYTEST} tests/metrics/test_prometheus.py"], tools=["prometheus"], needs=PROGRAM),
         Stage("openapi", long=["python tests/conformance/openapi.py"], needs=PROGRAM),
         Stage("clients", [*scripts("clients/python", "confluent community protobuf json_schema rules messages encryption"),
-                          "python tests/clients/snippets.py python"], needs=PROGRAM),
+                          "python tests/clients/snippets.py python"], needs=PROGRAM, core=True),
         Stage("node", [*(f"python tests/clients/against_serve.py node tests/clients/node/{name}.js"
                          for name in ("kafkajs", "confluentinc", "rules")), "python tests/clients/snippets.py node"],
               tools=["node-clients"], needs=PROGRAM),
-        Stage("go", ["python tests/clients/closed/run.py go", "python tests/clients/snippets.py go"], tools=["go-client"], needs=PROGRAM),
+        Stage("go", ["python tests/clients/closed/run.py go", "python tests/clients/snippets.py go",
+                     f"python tests/clients/go/exporters/run.py {target('clients-go-exporters')}"], tools=["go-client"], needs=PROGRAM),
         Stage("java", [f"{PYTEST} tests/clients/java/test_client.py"], tools=["java-client", "java-avro-7.9.5"], needs=PROGRAM),
         Stage("java-serializers", long=[f"{PYTEST} tests/clients/java/test_serializers.py"],
               tools=["java-rules-7.7.0", "java-protobuf-5.5.3"], needs=PROGRAM),
@@ -138,74 +133,49 @@ def with_program() -> list[Stage]:
         Stage("retries", long=[f"{PYTEST} tests/clients/retries"], needs=PROGRAM,
               tools=["java-client", "java-avro-7.9.5", "java-rules-7.7.0", "node-clients", "go-client", "go-confluent"]),
         Stage("kafka", long=[f"{PYTEST} tests/clients/java/test_broker.py"], tools=["java-broker", "java-flink", "kcat"], needs=PROGRAM),
-        Stage("go-exporters", [f"python tests/clients/go/exporters/run.py {target('clients-go-exporters')}"],
-              tools=["go-client"], needs=PROGRAM),
-        Stage("rust", needs=[*PROGRAM, "rust-client"], long=[
+        Stage("rust", tools=["rust-client"], needs=PROGRAM, long=[
             "python tests/clients/snippets.py rust", "python tests/clients/closed/run.py rust",
             f"python tests/clients/against_serve.py {target('clients-rust/debug/registrar-client-tests')}"]),
         Stage("closed", ["python tests/clients/closed/oidc.py",
                          "python tests/clients/closed/run.py confluent-kafka confluentinc kafkajs curl"],
               tools=["node-clients", "curl"], needs=PROGRAM),
         Stage("kill9", sample=["python tests/serve/durability/kill9.py 10"], long=["python tests/serve/durability/kill9.py"],
-              needs=PROGRAM),
-        Stage("folders", ["python tests/serve/durability/folders.py"], needs=PROGRAM),
+              needs=PROGRAM, core=True),
+        Stage("folders", ["python tests/serve/durability/folders.py"], needs=PROGRAM, core=True),
         Stage("disk", ["python tests/serve/durability/disk.py"], needs=PROGRAM),
-        Stage("instructions", long=["python tests/bench/instructions.py"], tools=["valgrind"], needs=[*PROGRAM, "release"]),
+        Stage("instructions", long=["python tests/bench/instructions.py"], tools=["valgrind"], needs=[*PROGRAM, "cargo-install"]),
         Stage("install", long=[f"python tests/install/run.py {venv('install', '')}"], tools=["python-install"], needs=PROGRAM),
         Stage("helm", [f"{PYTEST} {HELM}"], tools=["helm", "python-install"], needs=PROGRAM),
         Stage("image", ["python tests/install/image.py"], needs=PROGRAM),
-        Stage("lambda", ["python tests/lambda/watch.py"], needs=[*PROGRAM, "sam"]),
+        Stage("lambda", ["python tests/lambda/watch.py"], needs=[*PROGRAM, "sam"], core=True),
         Stage("emulator", sample=[f"{PYTEST} tests/emulator -m 'not long'"], long=[f"{PYTEST} tests/emulator"],
               tools=["python-ministack"], needs=[*PROGRAM, "sam"]),
         Stage("hostile", sample=["python tests/serve/hostile/run.py --untimed 'wrong types' numbers paths framing"],
               long=["python tests/serve/hostile/run.py"], needs=PROGRAM, timed=True),
         Stage("browser", ["python tests/browser/run.py tour mouse defences"], tools=["chromium", "node-browser", "curl"], needs=PROGRAM,
-              long=["python tests/browser/run.py events hostile keyboard scriptless issuer"]),
-        Stage("browser-large", long=["python tests/browser/run.py large"], tools=["chromium", "node-browser"], needs=PROGRAM, timed=True),
+              long=["python tests/browser/run.py events hostile keyboard scriptless issuer", "python tests/browser/run.py large"], timed=True),
     ]
 
 
 def test_programs() -> list[Stage]:
     """These run the tests that are written in Rust."""
     ministack = venv("ministack")
-    transcripts, explore = proof("registrar/transcripts"), proof("registrar-races/explore")
-    kept = proof("registrar-races/stale")
-    matrix, mutations = proof("registrar-faults/matrix"), proof("registrar-fuzzing/mutations")
     return [
-        Stage("serializers", [f"{PYTEST} tests/clients/serializers"], tools=["java-avro-7.9.5"], needs=[*PROGRAM, "test-build"]),
-        Stage("unit", sample=[f"{RUST} unit registrar-pages/pages registrar-registry/bounded"], long=[f"{RUST} unit"],
-              needs=["test-build"], quick=True),
-        Stage("quick", [f"REGISTRAR_ENTRY=service {proof('registrar/conformance')}"], needs=["test-build"], quick=True, on_request=True),
+        Stage("serializers", [f"{PYTEST} tests/clients/serializers"], tools=["java-avro-7.9.5"], needs=PROGRAM),
+        Stage("unit", [f"{RUST} unit", f"{COMMIT} {RUST} cargo test --doc --no-fail-fast"], needs=PROOFS, quick=True, core=True),
         Stage("ministack", [*scripts("conformance/ministack", "races large start kills", ministack),
                             f"{ministack} tests/lambda/functions.py"],
-              sample=[f"{ministack} tests/conformance/ministack/run.py --sample"], tools=["python-ministack"], needs=ENGINES,
-              long=scripts("conformance/ministack", "run access_matrix", ministack)),
-        Stage("moto", long=["python tests/conformance/moto/run.py"], needs=ENGINES),
-        Stage("conformance", long=[proof("registrar/access_matrix"), proof("registrar/conformance")], needs=PROOFS, sample=[
-            f"{unless_set('REGISTRAR_ENTRY', 'lambda_rest_api,serve')} {proof('registrar/access_matrix')}",
-            f"{unless_set('REGISTRAR_ENTRY', 'service,lambda_rest_api')} {proof('registrar/conformance')}"]),
-        # The sample has every sequence in the process, and those that mix all calls over each other entry point.
-        Stage("transcripts", [f"{unless_set('REGISTRAR_ENTRY', 'service')} {transcripts}"], needs=PROOFS,
-              sample=[f"{unless_set('REGISTRAR_ENTRY', FRONTS)} {unless_set('REGISTRAR_SEQUENCES', 'all-')} {transcripts}"],
-              long=[f"{unless_set('REGISTRAR_ENTRY', FRONTS)} {transcripts}"]),
-        # One run after the other, so that their tables do not mix.
-        Stage("crowd", [proof("registrar-crowd/crowd") + ' --nocapture --test-threads=1 ${REGISTRAR_CROWD:+"$REGISTRAR_CROWD"}'],
-              needs=PROOFS),
-        Stage("fleets", needs=PROOFS, long=[
-            f"REGISTRAR_CROWD_{size} {proof('registrar-crowd/crowd')} --nocapture --test-threads=1 a_fleet"
-            for size in ("START_SECONDS=60", "FLEETS=10")]),
+              sample=[f"{ministack} tests/conformance/ministack/run.py --sample"], tools=["python-ministack"], needs=PROGRAM,
+              long=scripts("conformance/ministack", "run access_matrix", ministack), core=True),
+        Stage("conformance", [proof("registrar", "--skip transcripts::")], needs=PROOFS, quick=True, core=True),
+        Stage("transcripts", [proof("registrar", "transcripts::")], needs=PROOFS, core=True),
+        Stage("crowd", [proof("registrar-crowd", '${REGISTRAR_CROWD:+"$REGISTRAR_CROWD"}')], needs=PROOFS, core=True,
+              long=[f"REGISTRAR_CROWD_{size} {proof('registrar-crowd', 'a_fleet')}" for size in ("START_SECONDS=60", "FLEETS=10")]),
         # Prints the tables of docs/reference/cost.md, and fails if that page has others.
-        Stage("cost", [f"{proof('registrar-faults/units')} | python3 tests/bench/cost.py"], needs=PROOFS),
-        Stage("fuzz", sample=[f"{unless_set('REGISTRAR_FUZZ_SECONDS', '1')} {mutations}"], long=[mutations], needs=PROOFS),
-        Stage("races", [proof("registrar-races/feed")],
-              sample=[f"{unless_set('REGISTRAR_RACES', '1')} {explore} --sample", kept],
-              long=[proof("registrar-races/guards"), explore, f"{unless_set('REGISTRAR_RACES_KEPT', '300')} {kept}"], needs=PROOFS),
-        Stage("faults", [proof("registrar-faults/access_budget")], long=[matrix], needs=PROOFS,
-              sample=[f"{unless_set('REGISTRAR_FAULTS_TABLE', 'Embedded')} {matrix} --sample"]),
-        # Once more by themselves, for what they print: how many values of each file were run, equal and excepted.
-        Stage("vectors", needs=["test-build"], long=[
-            f"{RUST} run registrar-formats/{name} --nocapture --test-threads=1 vectors:: every_kind_of_difference"
-            for name in ("avro", "json", "protobuf")]),
+        Stage("cost", [f"{RUST} run registrar-faults/units | python3 tests/bench/cost.py"], needs=PROOFS),
+        Stage("fuzz", [proof("registrar-fuzzing")], needs=PROOFS, core=True),
+        Stage("races", [proof("registrar-races")], needs=PROOFS, core=True),
+        Stage("faults", [proof("registrar-faults")], needs=PROOFS, core=True),
     ]
 
 

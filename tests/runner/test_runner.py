@@ -13,14 +13,15 @@ import rust
 import tools
 from execute import Executor, Verdict
 from places import ROOT, SHARED
+from record import Record, narrowing
 from schedule import next_stage, run_all
-from stage import Size, Stage, plan
+from stage import Size, Stage, part_of, plan
 from stages import STAGES
 
 TABLE = [
     Stage("build", ["build"], compiles=True),
     Stage("lint", ["lint"], quick=True),
-    Stage("proof", ["always"], sample=["part"], long=["whole"], needs=["build"], timed=True),
+    Stage("proof", ["always"], sample=["part"], long=["whole"], needs=["build"], timed=True, core=True),
     Stage("large", long=["large"]),
 ]
 
@@ -34,7 +35,8 @@ def run(tmp_path):
 
 @pytest.mark.parametrize(("size", "names", "steps"), [
     (Size.QUICK, [], "lint"),
-    (Size.DEFAULT, [], "build lint always part"),
+    (Size.DEFAULT, [], "build always part"),
+    (Size.REST, [], "build lint"),
     (Size.LONG, [], "build lint always whole large"),
     (Size.LONG_ONLY, [], "build whole large"),
     (Size.DEFAULT, ["proof"], "build always part"),
@@ -114,31 +116,52 @@ def test_the_table_names_only_what_exists():
             assert (ROOT / path).exists(), path
 
 
-def test_each_test_program_has_a_stage():
-    steps = " ".join(step for stage in plan(STAGES, Size.LONG, []) for step in stage.steps)
-    steps += (ROOT / "tests/conformance/engine.py").read_text()
-    steps += (ROOT / "tests/clients/serializers/test_exchange.py").read_text()
-    for member in rust.members():
-        own = rust.PROOFS.get(member["name"], [])
-        assert all(f"{member['name']}/{name}" in steps for name in own)
-        assert set(own) <= set(rust.targets(member, "test")), member["name"]
+def test_the_default_run_has_each_simulation_and_needs_only_python():
+    stages = plan(STAGES, Size.DEFAULT, [])
+    steps = " ".join(step for stage in stages for step in stage.steps)
+    assert [package for package in rust.SIMULATIONS if f" {package}/it " not in steps] == []
+    assert all(tool.startswith("python") for stage in stages for tool in stage.tools)
 
 
-@pytest.mark.parametrize("file", ["src/lib.rs", "tests/one.rs"])
-def test_the_build_reports_lints_also_when_it_compiles_nothing(tmp_path, file):
-    files = {"Cargo.toml": '[package]\nname = "linted"\nedition = "2024"\n[workspace]\n', "src/lib.rs": "",
-             file: "pub fn blank(text: &str) -> bool { text.len() == 0 }"}
-    for name, text in files.items():
-        (tmp_path / name).parent.mkdir(exist_ok=True)
-        (tmp_path / name).write_text(text)
-    command = ["cargo", "test", "--no-run", "--offline", "--release", "--config", str(rust.PROFILE), "--target-dir", str(tmp_path / "target")]
-    for _ in range(2):
-        assert "clippy::len_zero" in "".join(rust.diagnostics(rust.build(command, tmp_path)))
+def test_ci_has_each_stage_that_is_not_only_long():
+    in_ci = {stage.name for size in (Size.DEFAULT, Size.REST) for stage in plan(STAGES, size, [])}
+    assert in_ci == {stage.name for stage in STAGES if stage.steps or stage.sample}
 
 
-def test_a_function_has_no_level_of_the_local_build():
-    local, shipped = (tomllib.loads((ROOT / name).read_text())["profile"]["release"] for name in ("Cargo.toml", "functions/profile.toml"))
-    assert local["package"].keys() == shipped["package"].keys()
+@pytest.mark.parametrize("member", tomllib.loads((ROOT / "Cargo.toml").read_text())["workspace"]["members"])
+def test_cargo_runs_each_test_and_links_no_empty_program(member):
+    folder = ROOT / member
+    manifest = tomllib.loads((folder / "Cargo.toml").read_text())
+    source = "".join(path.read_text() for path in folder.glob("src/**/*.rs"))
+    is_library = (folder / "src/lib.rs").exists()
+    programs = {program["name"]: program for program in manifest.get("bin", [])}
+    target = manifest.get("lib", {}) if is_library else programs.get(manifest["package"]["name"], {})
+    assert target.get("test", True) == bool(re.search(r"#\[(tokio::)?test\b", source))
+    assert target.get("doctest", True) or not re.search(r"//[/!] ```", source)
+    assert not list(folder.glob("tests/*.rs")) and {path.parent.name for path in folder.glob("tests/*/main.rs")} <= {"it", "durability"}
+    for path in folder.glob("tests/it/*.rs"):
+        assert path.stem == "main" or f"mod {path.stem};" in path.with_name("main.rs").read_text()
+
+
+@pytest.mark.parametrize("parts", [1, 2, 7, 200])
+def test_the_parts_have_each_stage_once(parts):
+    names = [stage.name for stage in STAGES]
+    assert sorted(name for number in range(1, parts + 1) for name in part_of(names, number, parts)) == sorted(names)
+
+
+def test_a_stage_has_passed_only_on_the_tree_that_it_saw(tmp_path):
+    root, logs = tmp_path / "root", tmp_path / "logs"
+    subprocess.run(["git", "init", "--quiet", root], check=True)
+    (root / "code").write_text("first")
+    record = Record(root, logs)
+    for stage, has_passed in [("good", True), ("flaky", True), ("flaky", False), ("bad", False)]:
+        record.note(stage, has_passed)
+    (root / "code").write_text("second")
+    record.note("during a change", True)
+    assert Record(root, logs).passed() == set()
+    (root / "code").write_text("first")
+    assert Record(root, logs).passed() == {"good"}
+    assert narrowing({"REGISTRAR_CASES": "rg-", "REGISTRAR_SHARED": "x", "CI": "true"}) == ["REGISTRAR_CASES"]
 
 
 def test_each_exempt_file_exists():

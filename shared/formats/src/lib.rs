@@ -53,7 +53,7 @@
 //! A case is a row of a table in `tests/data`, whose first lines say what its columns are; no Rust is needed for one. The
 //! tables of a language begin with its name, and `tests/<language>/rows.rs` says what they mean. Hostile schemas are in
 //! `tests/<language>/limits.rs`, answers of the reference implementation in `tests/<language>/vectors.rs`.
-//! `cargo test -p registrar-formats --test protobuf rows` runs the rows of Protobuf.
+//! `cargo test -p registrar-formats protobuf::rows` runs the rows of Protobuf.
 
 pub mod avro;
 mod budget;

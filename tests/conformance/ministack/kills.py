@@ -19,7 +19,7 @@ WRITES = {"PutItem", "UpdateItem", "TransactWriteItems"}
 ENV = {**CREDENTIALS, "REGISTRAR_PINS_PER_COMMIT": "2"}
 TYPES = ["A", "B", "C"]
 UNION = {"schema": json.dumps(TYPES), "references": [{"name": name, "subject": name, "version": 1} for name in TYPES]}
-LAYOUT_1 = [json.loads(line) for line in (ROOT / "shared/http/tests/layout/layout1.jsonl").read_text().splitlines()]
+LAYOUT_1 = [json.loads(line) for line in (ROOT / "shared/http/tests/it/layout/layout1.jsonl").read_text().splitlines()]
 checks = Checks()
 
 

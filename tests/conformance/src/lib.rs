@@ -41,7 +41,7 @@ pub fn print(text: &str) {
     println!("{text}");
 }
 
-/// The exit code of a test without a harness; prints the error.
+/// The result of a test. It prints the error as text, with its line breaks.
 pub fn exit_code(outcome: Result<()>) -> ExitCode {
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

@@ -10,7 +10,7 @@
 //! 3. Add a row to `tests/data/protobuf_compat.tsv`, and for an incompatible kind one to `protobuf_messages.tsv`. In both tables
 //!    the new schema (`reader`) comes before the old one (`writer`).
 //! 4. Add a row to `docs/internals/spec/protobuf-diff-rules.md`.
-//! 5. `cargo test -p registrar-formats --test protobuf` compares with the reference, too. If Confluent lacks the kind, name the
+//! 5. `cargo test -p registrar-formats protobuf::` compares with the reference, too. If Confluent lacks the kind, name the
 //!    rows that differ in `tests/exceptions.tsv`, and the difference in `docs/reference/compatibility.md`.
 
 use crate::message_template;

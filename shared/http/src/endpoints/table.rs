@@ -11,8 +11,8 @@
 //!    `tests/conformance/endpoints.tsv`. A list has `[]` after its name.
 //! 5. Add a case to `tests/conformance/cases/` that sends it.
 //! 6. `REGISTRAR_WRITE_DOCS=1 cargo test -p registrar-http openapi` writes `docs/reference/openapi.json`.
-//! 7. `cargo test -p registrar-conformance --test endpoints` fails if the route, one of the lists or the cases lack it.
-//!    `REGISTRAR_CASES=sc- REGISTRAR_ENTRY=service cargo test -p registrar --test conformance` runs the cases of one file.
+//! 7. `cargo test -p registrar-conformance` fails if the route, one of the lists or the cases lack it.
+//!    `REGISTRAR_CASES=sc- REGISTRAR_ENTRY=service cargo test -p registrar conformance::` runs the cases of one file.
 //! 8. Name it in `CHANGELOG.md`; if Confluent does not have it, also in `docs/reference/compatibility.md`.
 //!
 //! To add a call: declare its route above its handler, list it in [`ROUTES`], and go on with step 4.

@@ -36,7 +36,10 @@ pub struct ServeTable {
 impl Serve {
     /// The program at `binary`.
     pub fn new(binary: &Path) -> Self {
-        let work = std::env::temp_dir().join(format!("registrar-conformance-{}", std::process::id()));
+        // The tests of one process run side by side.
+        static CREATED: AtomicUsize = AtomicUsize::new(0);
+        let number = CREATED.fetch_add(1, Ordering::Relaxed);
+        let work = std::env::temp_dir().join(format!("registrar-conformance-{}-{number}", std::process::id()));
         Self { binary: binary.to_owned(), work, cases: AtomicUsize::new(0) }
     }
 }
@@ -195,9 +198,14 @@ impl Drop for Running {
 /// Starts the program and waits for its ready line, which contains the address.
 fn start(binary: &Path, environment: &Environment, place: &DataPlace) -> Result<(Child, SocketAddr)> {
     let mut command = Command::new(binary);
-    for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("REGISTRAR_")) {
-        command.env_remove(name);
+    // No test may reach an AWS account, the instance metadata or a collector through the settings of whoever runs it.
+    for (name, _) in std::env::vars_os() {
+        if ["REGISTRAR_", "AWS_", "OTEL_"].iter().any(|prefix| name.to_string_lossy().starts_with(prefix)) {
+            command.env_remove(name);
+        }
     }
+    command.env("AWS_EC2_METADATA_DISABLED", "true");
+    command.env("AWS_CONFIG_FILE", "/dev/null").env("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
     command.envs(environment);
     command.args(["serve", "--listen", "127.0.0.1:0"]);
     place.tell(&mut command);

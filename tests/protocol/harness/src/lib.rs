@@ -35,3 +35,8 @@ pub use keys::TestKey;
 pub use meter::{Meter, Usage};
 pub use runtime::{Clock, instant_runtime, runtime_ahead};
 pub use table::TestTable;
+
+/// Whether `REGISTRAR_LONG=1` asks for every simulation at its full size. Otherwise each runs a sample.
+pub fn is_long_run() -> bool {
+    std::env::var_os("REGISTRAR_LONG").is_some_and(|value| value == "1")
+}

@@ -1,0 +1,8 @@
+//! The embedded table by itself. `shared/store/tests/it/both_tables.rs` compares its verdicts with those of DynamoDB.
+
+#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+mod cache;
+mod folder;
+#[path = "../support/mod.rs"]
+mod support;

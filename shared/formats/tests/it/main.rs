@@ -1,0 +1,9 @@
+//! The integration tests of `registrar-formats`. They are one program, because each program takes seconds to link.
+
+mod avro;
+mod budget;
+mod fuzz_corpus;
+mod json;
+mod json_text;
+mod protobuf;
+mod support;
