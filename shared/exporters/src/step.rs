@@ -5,6 +5,7 @@ use crate::marks::{TableMarks, unavailable};
 use crate::naming::Naming;
 use http::Method;
 use registrar_client::{Call, Error, ErrorKind, Transport, calls, next_query};
+use registrar_model::ChangeKind;
 use registrar_model::Subject;
 use registrar_store::{Effect, ExporterProgress, ExporterScan, FeedCursor, FeedError, StoreError};
 use registrar_transfer::{Api, Ending, MarkStore, Marks, NotCopied, SubjectCopy, copy_keys, note_ending};
@@ -97,14 +98,14 @@ impl Step<'_> {
     }
 
     async fn follow_keys(&self, effects: &[Effect]) -> Result<(), Error> {
-        let of_keys: Vec<_> = effects
-            .iter()
-            .filter(|effect| ["kek", "dek"].iter().any(|kind| effect.outcome.starts_with(kind)))
-            .collect();
+        let of_keys: Vec<_> =
+            effects.iter().filter(|effect| effect.kind().is_some_and(ChangeKind::is_of_key_registry)).collect();
         if of_keys.is_empty() || !self.copies_keys {
             return Ok(());
         }
-        for effect in of_keys.iter().filter(|effect| effect.outcome.ends_with("Permanently")) {
+        for effect in of_keys.iter().filter(|effect| {
+            matches!(effect.kind(), Some(ChangeKind::KekDeletedPermanently | ChangeKind::DekDeletedPermanently))
+        }) {
             tracing::warn!(
                 key = effect.detail,
                 "a key is deleted permanently, and stays at the destination of an exporter"

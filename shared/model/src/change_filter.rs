@@ -1,61 +1,6 @@
-//! What a change can be, and the patterns by which webhooks and `registrar watch` choose changes.
+//! The patterns by which webhooks and `registrar watch` choose changes.
 
-use crate::NamePattern;
-
-/// What can happen to a registry: the outcomes of audit events, and after `registrar.` the types of changes.
-pub const OUTCOMES: &[&str] = &[
-    "registered",
-    "registeredUnchecked",
-    "imported",
-    "clearedForImport",
-    "versionDeleted",
-    "versionDeletedPermanently",
-    "versionUndeleted",
-    "versionDeprecated",
-    "versionDisabled",
-    "versionEnabled",
-    "subjectDeleted",
-    "subjectDeletedPermanently",
-    "associationsChanged",
-    "associationsDeleted",
-    "draftCreated",
-    "draftDiscarded",
-    "draftApproved",
-    "configChanged",
-    "configDeleted",
-    "modeChanged",
-    "modeDeleted",
-    "contextDescribed",
-    "contextDeleted",
-    "contentRuleChanged",
-    "contentRuleDeleted",
-    "kekCreated",
-    "kekChanged",
-    "kekDeleted",
-    "kekDeletedPermanently",
-    "kekUndeleted",
-    "dekCreated",
-    "dekRewrapped",
-    "dekDeleted",
-    "dekDeletedPermanently",
-    "dekUndeleted",
-    "exporterCreated",
-    "exporterChanged",
-    "exporterPaused",
-    "exporterResumed",
-    "exporterReset",
-    "exporterDeleted",
-    "keyCreated",
-    "keyRotated",
-    "keyRevoked",
-    "keyRestored",
-    "keysExported",
-    "policyChanged",
-    "feedSwitchedOn",
-    "feedSwitchedOff",
-    "webhookResent",
-    "webhookForgotten",
-];
+use crate::{NamePattern, OUTCOMES};
 
 /// Reads a pattern for outcomes, which may begin with `registrar.`. One that no change can match is refused.
 pub fn outcome_pattern(text: &str) -> Result<NamePattern, String> {

@@ -5,6 +5,7 @@
 
 mod association;
 mod change_filter;
+mod change_kind;
 mod config;
 mod content;
 mod content_rule;
@@ -24,7 +25,8 @@ mod version_state;
 mod write_rules;
 
 pub use association::{ANY_NAME, Association, AssociationType, Lifecycle, Resource, TOPIC, name_fault};
-pub use change_filter::{OUTCOMES, SubjectPattern, outcome_pattern};
+pub use change_filter::{SubjectPattern, outcome_pattern};
+pub use change_kind::{ChangeKind, OUTCOMES};
 pub use config::{Config, ConfigUpdate, Update};
 pub use content::{Reference, SchemaContent, SchemaType};
 pub use content_rule::{ContentRule, ContentRuleName, ContentRuleType, Severity, SubjectGlob};

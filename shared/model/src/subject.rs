@@ -154,6 +154,14 @@ pub(crate) fn escaped_len(text: &str) -> usize {
     text.len() + 2 * text.bytes().filter(|b| matches!(b, b'%' | b'/' | b'#')).count()
 }
 
+impl fmt::Display for SubjectError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("nothing may be stored under this subject")
+    }
+}
+
+impl std::error::Error for SubjectError {}
+
 #[cfg(test)]
 mod tests {
     use super::*;

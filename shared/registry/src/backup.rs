@@ -2,7 +2,7 @@
 
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
-use registrar_model::{Guid, Subject};
+use registrar_model::{ChangeKind, Guid, Subject};
 use registrar_store::table::Address;
 use registrar_store::{Effect, InventoryItem, KeyItem, Plan, PlanName};
 use std::collections::HashSet;
@@ -100,7 +100,8 @@ impl Registry {
     pub async fn export_keys(&self) -> Result<Vec<KeyItem>, RegistryError> {
         self.retry("export the keys", || async {
             let keys: Vec<_> = self.store.access_keys().await?.into_iter().map(|(key, _)| key).collect();
-            let effect = Effect::new(&Subject::parse(""), "keysExported").detailed(format!("{} keys", keys.len()));
+            let effect =
+                Effect::new(&Subject::parse(""), ChangeKind::KeysExported).detailed(format!("{} keys", keys.len()));
             self.commit_change(Plan::new(PlanName::SetKey), vec![effect]).await?;
             Ok(keys)
         })

@@ -1,4 +1,4 @@
-//! Errors of operations. One table in `http` gives their codes and texts.
+//! Errors of operations. `error_text` has their sentences, and one table in `http` their codes.
 
 use crate::{Disabled, DraftError, Forbidden};
 use registrar_formats::Exceeded;

@@ -3,7 +3,7 @@
 use crate::retry::Stop;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
-use registrar_model::Subject;
+use registrar_model::{ChangeKind, Subject};
 use registrar_store::{
     Effect, FeedCursor, FeedError, FeedPage, Key, Layout, Scope, ask_consumer, forget_consumer, switch_feed,
 };
@@ -35,7 +35,10 @@ impl Registry {
             if is_on && self.store.layout(true).await? != Layout::Current {
                 return Err(Stop::Failed(FeedError::OldLayout.into()));
             }
-            let effect = Effect::new(&Subject::parse(""), if is_on { "feedSwitchedOn" } else { "feedSwitchedOff" });
+            let effect = Effect::new(
+                &Subject::parse(""),
+                if is_on { ChangeKind::FeedSwitchedOn } else { ChangeKind::FeedSwitchedOff },
+            );
             self.commit_change(switch_feed(&self.store, &shared, head)?, vec![effect]).await?;
             // This read tells the rest of the process.
             self.store.feed().await?;
@@ -62,7 +65,7 @@ impl Registry {
     /// Asks the sender of a webhook to try again at once, and to send its dead letters.
     pub async fn resend_webhook(&self, name: &str) -> Result<(), RegistryError> {
         self.demand_webhook(name).await?;
-        let ask = || self.commit_change(ask_consumer(WEBHOOK, name), webhook_effect(name, "webhookResent"));
+        let ask = || self.commit_change(ask_consumer(WEBHOOK, name), webhook_effect(name, ChangeKind::WebhookResent));
         self.retry("ask a webhook", ask).await?;
         self.store.notifier().notify();
         Ok(())
@@ -78,7 +81,8 @@ impl Registry {
             }
             self.store.remove_dead_letters(name, &letters).await?;
         }
-        let forget = || self.commit_change(forget_consumer(WEBHOOK, name), webhook_effect(name, "webhookForgotten"));
+        let forget =
+            || self.commit_change(forget_consumer(WEBHOOK, name), webhook_effect(name, ChangeKind::WebhookForgotten));
         self.retry("forget a webhook", forget).await
     }
 
@@ -107,6 +111,6 @@ impl Registry {
     }
 }
 
-fn webhook_effect(name: &str, outcome: &'static str) -> Vec<Effect> {
+fn webhook_effect(name: &str, outcome: ChangeKind) -> Vec<Effect> {
     vec![Effect::new(&Subject::parse(""), outcome).detailed(name.to_owned())]
 }

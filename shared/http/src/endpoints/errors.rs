@@ -1,36 +1,33 @@
 //! From a failure to status, `error_code` and message: one total match (rest-api.md §5).
 
 use super::changes::errors as changes;
-use super::common::posted::invalid_schema;
 use super::content_rules::errors as content_rules;
 use super::drafts::errors as drafts;
 use super::exporters::errors as exporters;
 use super::key_registry::errors as key_registry;
 use super::states::errors as states;
 use crate::protocol::failure::Failure;
-use crate::protocol::refusal::{Refusal, details};
+use crate::protocol::refusal::Refusal;
 use crate::protocol::response_limit::not_written;
 use crate::service::route::Route;
 use registrar_api::{ErrorCode, ErrorDetail};
-use registrar_model::{ContextName, IdRange, Subject};
-use registrar_registry::{Denied, Forbidden, InvalidMode, Limit, RegistryError};
-use registrar_store::StoreError;
+use registrar_registry::{KeyRegistryError, Limit, RegistryError};
+use registrar_store::{FeedError, StoreError};
 
 /// The error answer for a failure. `route` is the route of the request, if it was found.
 pub(crate) fn refusal(failure: Failure, route: Option<&Route>, legacy_conflict_code: bool) -> Refusal {
     use ErrorCode as Code;
     match failure {
-        Failure::Registry(RegistryError::Incompatible(subject, messages)) if legacy_conflict_code => {
-            Refusal::new(Code::LegacyIncompatible, incompatible(&subject, &messages))
-        }
-        Failure::Registry(RegistryError::IncompatibleAssociation(messages)) if legacy_conflict_code => {
-            Refusal::new(Code::LegacyIncompatible, details(&messages))
+        Failure::Registry(error @ (RegistryError::Incompatible(..) | RegistryError::IncompatibleAssociation(_)))
+            if legacy_conflict_code =>
+        {
+            Refusal::new(Code::LegacyIncompatible, error.to_string())
         }
         Failure::Registry(RegistryError::Advised(error, advice)) => {
             let plain = refusal(Failure::Registry(*error), route, legacy_conflict_code);
             Refusal { message: format!("{}. {advice}", plain.message), ..plain }
         }
-        Failure::Registry(error) => of_registry(error, route),
+        Failure::Registry(error) => of_registry(&error, route),
         Failure::OtherOrigin(origin) => {
             let message = format!(
                 "A web page of another origin ({origin}) may only read; to allow more, add its origin to \
@@ -99,134 +96,65 @@ pub(crate) fn refusal(failure: Failure, route: Option<&Route>, legacy_conflict_c
     }
 }
 
-#[expect(clippy::too_many_lines, reason = "one total match")]
-fn of_registry(error: RegistryError, route: Option<&Route>) -> Refusal {
+fn of_registry(error: &RegistryError, route: Option<&Route>) -> Refusal {
     use ErrorCode as Code;
     use RegistryError as Error;
-    let (code, message) = match error {
-        Error::SubjectNotFound(subject) => (Code::SubjectNotFound, format!("Subject '{subject}' not found.")),
-        Error::VersionNotFound(version) => (Code::VersionNotFound, format!("Version {version} not found.")),
-        Error::SchemaNotFound => (Code::SchemaNotFound, "Schema not found".to_owned()),
-        Error::SchemaIdNotFound(id) => (Code::SchemaNotFound, format!("Schema {id} not found")),
-        Error::SubjectSoftDeleted(subject) => (
-            Code::SubjectSoftDeleted,
-            format!("Subject '{subject}' was soft deleted.Set permanent=true to delete permanently"),
-        ),
-        Error::SubjectNotSoftDeleted(subject) => (
-            Code::SubjectNotSoftDeleted,
-            format!("Subject '{subject}' was not deleted first before being permanently deleted"),
-        ),
-        Error::VersionSoftDeleted(subject, version) => (
-            Code::VersionSoftDeleted,
-            format!("Subject '{subject}' Version {version} was soft deleted.Set permanent=true to delete permanently"),
-        ),
-        Error::VersionNotSoftDeleted(subject, version) => (
-            Code::VersionNotSoftDeleted,
-            format!("Subject '{subject}' Version {version} was not deleted first before being permanently deleted"),
-        ),
-        Error::Disabled(how) => states::disabled(&how),
-        Error::TargetDisabled(subject, version) => (Code::Disabled, states::target_disabled(&subject, version)),
-        Error::ConfigNotSet(subject) => {
-            (Code::ConfigNotSet, format!("Subject '{subject}' does not have subject-level compatibility configured"))
-        }
-        Error::ModeNotSet(subject) => {
-            (Code::ModeNotSet, format!("Subject '{subject}' does not have subject-level mode configured"))
-        }
-        Error::Incompatible(subject, messages) => (Code::Incompatible, incompatible(&subject, &messages)),
-        Error::InvalidSchema(reason) => (Code::InvalidSchema, invalid_schema(&reason)),
-        Error::InvalidVersion(text) => (
-            Code::InvalidVersion,
-            format!(
-                "The specified version '{text}' is not a valid version id. Allowed values are between [1, 2^31-1] \
-                 and the string \"latest\""
-            ),
-        ),
-        Error::InvalidLevel => (Code::InvalidLevel, INVALID_LEVEL.to_owned()),
-        Error::InvalidMode(reason) => (Code::InvalidMode, invalid_mode(reason).to_owned()),
-        Error::Denied(reason) => (Code::Denied, denied(&reason)),
-        Error::Referenced(subject, version) => (
-            Code::Referenced,
-            format!(
-                "One or more references exist to the schema \
-                 {{magic=1,keytype=SCHEMA,subject={subject},version={version}}}."
-            ),
-        ),
-        Error::InvalidSubject(subject) => {
-            (Code::InvalidSubject, format!("The specified subject '{subject}' is not a valid."))
-        }
-        Error::NameNotStrict(subject) => (Code::InvalidSubject, drafts::not_strict(&subject)),
-        Error::Draft(error) => drafts::refusal(error),
-        Error::Feed(error) => return changes::refusal(error, |error| of_registry(error.into(), route)),
-        Error::Exporter(error) => exporters::refusal(error),
-        Error::OverLimit(limit) => over_limit(limit),
-        Error::ConfigTooLarge(limit) => {
-            (Code::SchemaTooLarge, format!("The configuration is larger than the limit of {limit} bytes"))
-        }
+    let code = match error {
+        Error::Advised(error, _) => return of_registry(error, route),
+        Error::Store(error) | Error::Feed(FeedError::Store(error)) => return of_store(error, route),
+        Error::Aliased(_) => return Refusal::internal(&error.to_string()),
+        // Clients tell these two from an unknown route by their messages.
         Error::ContextNotFound(context) => {
-            (Code::NotFound, ErrorDetail::ContextNotFound(&context.qualified()).message())
+            return Refusal::new(Code::NotFound, ErrorDetail::ContextNotFound(&context.qualified()).message());
         }
-        Error::ContextNotEmpty(context) => {
-            (Code::ContextNotEmpty, format!("The specified context '{}' is not empty.", context.qualified()))
+        Error::KeyNotFound => return Refusal::new(Code::NotFound, ErrorDetail::KeyNotFound.message()),
+        Error::OverLimit(Limit::PendingBytes(bytes)) => return Refusal::new(Code::SchemaTooLarge, not_written(*bytes)),
+        // The words of a KMS go to the log only: they name roles and accounts.
+        Error::KeyRegistry(error @ (KeyRegistryError::KmsDenied(_, why) | KeyRegistryError::KmsFailed(_, why))) => {
+            return Refusal::logged(key_registry::code(error), error.to_string(), why);
         }
-        Error::DescriptionTooLong(limit) => {
-            (Code::SchemaTooLarge, format!("The description is longer than the limit of {limit} bytes"))
-        }
-        Error::InvalidRuleSet(reason) => (Code::InvalidRuleSet, reason.to_string()),
-        Error::ContentRule(error) => content_rules::of(error),
-        Error::AmbiguousRuleSet => {
-            (Code::InvalidRuleSet, "ruleSet should be omitted if specifying rulesToMerge or rulesToRemove".to_owned())
-        }
-        Error::Aliased(subject) => return Refusal::internal(&format!("an alias of {subject} was not followed")),
-        Error::AssociationNotFound(id) => (Code::AssociationNotFound, format!("Association for '{id}' not found.")),
-        Error::AssociationExists(of, name) => (
-            Code::AssociationExists,
-            format!("An association of type '{}' already exists for resource '{name}'", of.name()),
-        ),
-        Error::SubjectAssociated(subject) => {
-            (Code::SubjectAssociated, format!("An association already exists for subject '{subject}'"))
-        }
-        Error::SubjectStronglyAssociated(subject) => {
-            (Code::SubjectStronglyAssociated, format!("A strong association already exists for subject '{subject}'"))
-        }
-        Error::NoActiveVersion(subject) => {
-            (Code::NoActiveVersion, format!("No active (non-deleted) version exists for subject '{subject}'"))
-        }
-        Error::AssociationFrozen(of, subject) => (
-            Code::AssociationFrozen,
-            format!("The association of type  '{}' is frozen for subject '{subject}'", of.name()),
-        ),
-        Error::SubjectReferenced(subject) => {
-            (Code::Referenced, format!("One or more references exist to the schema {subject}."))
-        }
-        Error::IncompatibleAssociation(messages) => (Code::Incompatible, details(&messages)),
-        Error::InvalidAssociation { property, detail } => (
-            Code::InvalidAssociation,
-            format!("The association specified an invalid value for property: '{property}', detail: {detail}"),
-        ),
-        Error::NotOneResource => (Code::Internal, NOT_ONE_RESOURCE.to_owned()),
-        Error::KeyRegistry(error) => return key_registry::refusal(error),
-        Error::Forbidden(what) => (Code::Forbidden, forbidden(&what)),
-        Error::KeyNotFound => (Code::NotFound, ErrorDetail::KeyNotFound.message()),
-        Error::PolicyChanged(epoch) => (Code::PolicyChanged, format!("The policy has epoch {epoch}; read it again")),
-        Error::SubjectChanged(subject) => (
-            Code::PreconditionFailed,
-            format!("Another writer has changed the mode or the versions of subject '{subject}'"),
-        ),
-        Error::PreconditionFailed => (
-            Code::PreconditionFailed,
-            "The setting is not as If-Match or If-None-Match demands; read it again".to_owned(),
-        ),
-        Error::Advised(error, _) => return of_registry(*error, route),
-        Error::Store(error) => return of_store(&error, route),
+        Error::KeyRegistry(error) => key_registry::code(error),
+        Error::ContentRule(error) => content_rules::code(error),
+        Error::Draft(error) => drafts::code(error),
+        Error::Exporter(error) => exporters::code(error),
+        Error::Feed(error) => changes::code(error),
+        Error::Disabled(how) => states::code(how),
+        Error::OverLimit(limit) => code_of_limit(*limit),
+        Error::SubjectNotFound(..) => Code::SubjectNotFound,
+        Error::VersionNotFound(..) => Code::VersionNotFound,
+        Error::SchemaNotFound | Error::SchemaIdNotFound(..) => Code::SchemaNotFound,
+        Error::SubjectSoftDeleted(..) => Code::SubjectSoftDeleted,
+        Error::SubjectNotSoftDeleted(..) => Code::SubjectNotSoftDeleted,
+        Error::VersionSoftDeleted(..) => Code::VersionSoftDeleted,
+        Error::VersionNotSoftDeleted(..) => Code::VersionNotSoftDeleted,
+        Error::TargetDisabled(..) => Code::Disabled,
+        Error::ConfigNotSet(..) => Code::ConfigNotSet,
+        Error::ModeNotSet(..) => Code::ModeNotSet,
+        Error::Incompatible(..) | Error::IncompatibleAssociation(..) => Code::Incompatible,
+        Error::InvalidSchema(..) => Code::InvalidSchema,
+        Error::InvalidVersion(..) => Code::InvalidVersion,
+        Error::InvalidLevel => Code::InvalidLevel,
+        Error::InvalidMode(..) => Code::InvalidMode,
+        Error::Denied(..) => Code::Denied,
+        Error::Referenced(..) | Error::SubjectReferenced(..) => Code::Referenced,
+        Error::InvalidSubject(..) | Error::NameNotStrict(..) => Code::InvalidSubject,
+        Error::ConfigTooLarge(..) | Error::DescriptionTooLong(..) => Code::SchemaTooLarge,
+        Error::ContextNotEmpty(..) => Code::ContextNotEmpty,
+        Error::InvalidRuleSet(..) | Error::AmbiguousRuleSet => Code::InvalidRuleSet,
+        Error::AssociationNotFound(..) => Code::AssociationNotFound,
+        Error::AssociationExists(..) => Code::AssociationExists,
+        Error::SubjectAssociated(..) => Code::SubjectAssociated,
+        Error::SubjectStronglyAssociated(..) => Code::SubjectStronglyAssociated,
+        Error::NoActiveVersion(..) => Code::NoActiveVersion,
+        Error::AssociationFrozen(..) => Code::AssociationFrozen,
+        Error::InvalidAssociation { .. } => Code::InvalidAssociation,
+        Error::NotOneResource => Code::Internal,
+        Error::Forbidden(..) => Code::Forbidden,
+        Error::PolicyChanged(..) => Code::PolicyChanged,
+        Error::SubjectChanged(..) | Error::PreconditionFailed => Code::PreconditionFailed,
     };
-    Refusal::new(code, message)
+    Refusal::new(code, error.to_string())
 }
-
-const INVALID_LEVEL: &str = "Invalid compatibility level. Valid values are none, backward, forward, full, \
-                             backward_transitive, forward_transitive, and full_transitive";
-
-const NOT_ONE_RESOURCE: &str =
-    "All associations must have the same resourceName, resourceNamespace, resourceId, and resourceType.";
 
 /// The message of the table goes to the log only.
 fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
@@ -257,120 +185,21 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
     }
 }
 
-/// A message about a limit ends with the setting that it comes from.
-fn over_limit(limit: Limit) -> (ErrorCode, String) {
-    use ErrorCode::{InvalidSchema, SchemaTooLarge};
+fn code_of_limit(limit: Limit) -> ErrorCode {
+    use ErrorCode as Code;
     match limit {
-        Limit::SchemaBytes(bytes) => (
-            SchemaTooLarge,
-            format!(
-                "Register operation failed because schema is too large: more than {bytes} bytes \
-                 (REGISTRAR_MAX_SCHEMA_BYTES)"
-            ),
-        ),
-        Limit::Values(values) => (
-            SchemaTooLarge,
-            format!(
-                "Register operation failed because schema is too large: more than {values} values, those of \
-                 referenced schemas included (REGISTRAR_MAX_VALUES)"
-            ),
-        ),
-        Limit::ReferencedBytes(bytes) => (
-            SchemaTooLarge,
-            format!(
-                "The schemas that a schema refers to may have at most {bytes} bytes in total \
-                 (REGISTRAR_MAX_REFERENCED_BYTES)"
-            ),
-        ),
-        Limit::References(count) => {
-            (InvalidSchema, format!("A schema may have at most {count} references (REGISTRAR_MAX_REFERENCES)"))
-        }
-        Limit::LatestReferences(count) => (
-            InvalidSchema,
-            format!("A schema may refer to at most {count} subjects with version -1; name the versions of the others"),
-        ),
-        Limit::TargetBytes(bytes) => {
-            (InvalidSchema, format!("The subjects in the references of a schema may have at most {bytes} bytes"))
-        }
-        Limit::ReferenceClosure(count) => (
-            InvalidSchema,
-            format!(
-                "A schema may reach at most {count} schemas through its references (REGISTRAR_MAX_REFERENCE_CLOSURE)"
-            ),
-        ),
-        Limit::Nesting(levels) => {
-            (InvalidSchema, format!("A schema may be nested at most {levels} levels deep (REGISTRAR_MAX_NESTING)"))
-        }
-        Limit::CheckSteps(steps) => (
-            SchemaTooLarge,
-            format!("The compatibility check takes more than {steps} steps (REGISTRAR_MAX_CHECK_STEPS)"),
-        ),
-        Limit::CheckPairs(pairs) => {
-            (SchemaTooLarge, format!("The compatibility check has to remember more than {pairs} pairs of types"))
-        }
-        Limit::PendingBytes(bytes) => (SchemaTooLarge, not_written(bytes)),
-        Limit::AnswerBytes(bytes) => (
-            SchemaTooLarge,
-            format!(
-                "The schemas of this page have more than {bytes} bytes; ask for fewer with the parameter limit \
-                 (REGISTRAR_MAX_ANSWER_BYTES)"
-            ),
-        ),
-    }
-}
-
-fn incompatible(subject: &Subject, messages: &[String]) -> String {
-    let details = details(messages);
-    format!(
-        "Schema being registered is incompatible with an earlier schema for subject \"{subject}\", details: {details}"
-    )
-}
-
-fn forbidden(Forbidden { action, resource }: &Forbidden) -> String {
-    let action = action.name();
-    match resource {
-        Some(resource) => format!("User is denied operation {action} on {resource}"),
-        None => format!("User is denied operation {action} on a subject that the request reaches"),
-    }
-}
-
-fn invalid_mode(reason: InvalidMode) -> &'static str {
-    match reason {
-        InvalidMode::Unknown => "Invalid mode. Valid values are READWRITE, READONLY, IMPORT and FORWARD.",
-        InvalidMode::ForwardNotGlobal => "Forward mode only supported on global level",
-    }
-}
-
-fn denied(reason: &Denied) -> String {
-    let not_in = |subject: &Subject, mode: &str| {
-        format!("Subject {subject} in context {} is not in {mode} mode", subject.context().qualified())
-    };
-    match reason {
-        Denied::ReadOnly(subject) => {
-            let name = subject.as_ref().map_or_else(|| "null".to_owned(), ToString::to_string);
-            let context = subject.as_ref().map(Subject::context).map(ContextName::qualified).unwrap_or_default();
-            format!("Subject {name} in context {context} is in read-only mode")
-        }
-        Denied::ReadOnlyAssociation(subject) => {
-            format!("Subject {} in context {} is in read-only mode", subject.name(), subject.context().as_str())
-        }
-        Denied::NotImport(subject) => not_in(subject, "import"),
-        Denied::NotReadWrite(subject) => not_in(subject, "read-write"),
-        Denied::OverwriteId(subject, id) => {
-            let context = subject.context().qualified();
-            format!("Overwrite new schema with id {id} in context {context} is not permitted.")
-        }
-        Denied::IdsUsedUp(subject, range) if *range == IdRange::ALL => {
-            format!("No schema ids are left in context {}", subject.context().as_str())
-        }
-        Denied::IdsUsedUp(subject, range) => {
-            format!("No schema ids of the range {range} are left in context {}", subject.context().as_str())
-        }
-        Denied::ExistingSubjects => "Cannot import since found existing subjects".to_owned(),
-        Denied::ModeImmutable => "Mode changes are not allowed".to_owned(),
-        Denied::StronglyAssociated(subject) => {
-            format!("Subject '{subject}' has a strong association and cannot be referenced")
-        }
+        Limit::SchemaBytes(..)
+        | Limit::Values(..)
+        | Limit::ReferencedBytes(..)
+        | Limit::CheckSteps(..)
+        | Limit::CheckPairs(..)
+        | Limit::PendingBytes(..)
+        | Limit::AnswerBytes(..) => Code::SchemaTooLarge,
+        Limit::References(..)
+        | Limit::LatestReferences(..)
+        | Limit::TargetBytes(..)
+        | Limit::ReferenceClosure(..)
+        | Limit::Nesting(..) => Code::InvalidSchema,
     }
 }
 

@@ -30,8 +30,3 @@ impl Refusal {
         (self.code.status(), ErrorBody { error_code: self.code.number(), message: self.message })
     }
 }
-
-/// A list of messages inside one, as Java prints it.
-pub(crate) fn details(messages: &[String]) -> String {
-    format!("[{}]", messages.join(", "))
-}

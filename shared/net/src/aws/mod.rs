@@ -15,6 +15,7 @@ use http::header::CONTENT_TYPE;
 use http::{Request, StatusCode};
 use serde_json::Value;
 use std::error::Error;
+use std::fmt;
 use std::time::SystemTime;
 
 const TARGET: &str = "x-amz-target";
@@ -115,3 +116,18 @@ pub async fn call(client: &HttpsClient, request: Request<Bytes>) -> Result<Value
     let message = text("message").or_else(|| text("Message")).or_else(from_proxy);
     Err(CallError::Refused(Refusal { status, error_type: text("__type"), message }))
 }
+
+impl fmt::Display for CallError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoResponse(error) => error.fmt(f),
+            Self::NotJson => f.write_str("the response is not JSON"),
+            Self::Refused(refusal) => {
+                let name = refusal.name().unwrap_or("an error");
+                write!(f, "{name} ({}): {}", refusal.status, refusal.message.as_deref().unwrap_or("no message"))
+            }
+        }
+    }
+}
+
+impl std::error::Error for CallError {}

@@ -1,7 +1,7 @@
 //! Changes of keys and of the policy. Secrets are made and hashed by the caller.
 
 use crate::{Registry, RegistryError};
-use registrar_model::Subject;
+use registrar_model::{ChangeKind, Subject};
 use registrar_store::{Effect, Epoch, KeyId, KeyItem, PolicyItem, SecretHash, remove_key, set_key, set_policy};
 
 /// A new secret for a key. Times are milliseconds since the epoch.
@@ -18,7 +18,7 @@ pub struct Rotation {
 impl Registry {
     /// Stores a new key, whose id is random.
     pub async fn create_key(&self, key: &KeyItem) -> Result<(), RegistryError> {
-        self.retry("create a key", || self.commit_change(set_key(key), key_effect(key, "keyCreated"))).await
+        self.retry("create a key", || self.commit_change(set_key(key), key_effect(key, ChangeKind::KeyCreated))).await
     }
 
     /// Stores a key of another registry. Returns false, and changes nothing, if another key has its id.
@@ -27,7 +27,7 @@ impl Registry {
             if let Some(known) = self.store.access_key(key.id).await? {
                 return Ok(KeyItem { revision: key.revision, ..known } == *key);
             }
-            self.commit_change(set_key(key), key_effect(key, "keyRestored")).await?;
+            self.commit_change(set_key(key), key_effect(key, ChangeKind::KeyRestored)).await?;
             Ok(true)
         })
         .await
@@ -41,7 +41,7 @@ impl Registry {
             let previous = rotation.grace.map(|until| (old.secret, old.expires.map_or(until, |end| end.min(until))));
             let expires = rotation.expires.or(old.expires);
             let key = KeyItem { revision: old.revision + 1, secret: rotation.secret, previous, expires, ..old };
-            self.commit_change(set_key(&key), key_effect(&key, "keyRotated")).await?;
+            self.commit_change(set_key(&key), key_effect(&key, ChangeKind::KeyRotated)).await?;
             Ok(key)
         })
         .await
@@ -51,7 +51,7 @@ impl Registry {
     pub async fn revoke_key(&self, id: KeyId) -> Result<(), RegistryError> {
         self.retry("revoke a key", || async {
             let key = self.store.access_key(id).await?.ok_or(RegistryError::KeyNotFound)?;
-            self.commit_change(remove_key(&key), key_effect(&key, "keyRevoked")).await
+            self.commit_change(remove_key(&key), key_effect(&key, ChangeKind::KeyRevoked)).await
         })
         .await
     }
@@ -64,7 +64,8 @@ impl Registry {
                 return Err(RegistryError::PolicyChanged(old.epoch.number).into());
             }
             let number = self.original_number().unwrap_or(0).max(old.epoch.number + 1);
-            let effect = Effect::new(&Subject::parse(""), "policyChanged").detailed(format!("epoch {number}"));
+            let effect =
+                Effect::new(&Subject::parse(""), ChangeKind::PolicyChanged).detailed(format!("epoch {number}"));
             let effect = Effect { before: Some(old.fingerprint()), after: Some(policy.fingerprint()), ..effect };
             let plan =
                 PolicyItem { epoch: Epoch { number, ..policy.epoch }, ..policy.clone() }.replacing(old.epoch.number);
@@ -86,7 +87,7 @@ impl Registry {
     }
 }
 
-fn key_effect(key: &KeyItem, outcome: &'static str) -> Vec<Effect> {
+fn key_effect(key: &KeyItem, outcome: ChangeKind) -> Vec<Effect> {
     let detail = format!(
         "{} of key:{}, roles [{}], groups [{}], attributes {:?}, expires {}",
         key.id,

@@ -4,14 +4,11 @@ use super::policy_filter::CANDIDATES;
 use crate::retry::Stop;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
-use registrar_model::OUTCOMES;
 use registrar_store::{AuditEvent, Effect, EventId, EventRange, Plan};
 
 impl Registry {
     /// Commits a change that a client has asked for, together with an event for each of its effects.
     pub(crate) async fn commit_change(&self, mut plan: Plan, effects: Vec<Effect>) -> Result<(), Stop> {
-        // Filters refuse an outcome that the list lacks.
-        debug_assert!(effects.iter().all(|effect| OUTCOMES.contains(&&*effect.outcome)), "{effects:?}");
         if self.expectation != crate::Expectation::default() {
             Box::pin(self.check_expectation(&effects)).await?;
         }

@@ -8,7 +8,7 @@ use crate::protocol::{Referrer, SubjectState};
 use crate::retry::{Stop, confirm};
 use crate::{PendingResponse, Registered, Registry, RegistryError, VersionedSchema};
 use registrar_access::Action;
-use registrar_model::{Association, AssociationType, Guid, Lifecycle, Resource, Subject, TOPIC};
+use registrar_model::{Association, AssociationType, ChangeKind, Guid, Lifecycle, Resource, Subject, TOPIC};
 use registrar_store::{
     AssociatedSubject, AssociationChange, Effect, ProtocolStep, ResourceItem, StoreError, change_associations,
 };
@@ -232,9 +232,9 @@ impl Registry {
 
 fn effect(changed: &AssociatedSubject<'_>, resource: &Resource, after: &[Association]) -> Effect {
     let outcome = match changed.seen.subject {
-        _ if changed.goes => "subjectDeletedPermanently",
-        subject if after.iter().any(|association| association.subject == *subject) => "associationsChanged",
-        _ => "associationsDeleted",
+        _ if changed.goes => ChangeKind::SubjectDeletedPermanently,
+        subject if after.iter().any(|association| association.subject == *subject) => ChangeKind::AssociationsChanged,
+        _ => ChangeKind::AssociationsDeleted,
     };
     Effect::new(changed.seen.subject, outcome)
         .detailed(format!("topic {} in {}, id {}", resource.name, resource.namespace, resource.id))

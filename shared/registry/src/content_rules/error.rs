@@ -3,6 +3,7 @@
 use crate::RegistryError;
 use registrar_content_rules::Violation;
 use registrar_model::Subject;
+use std::fmt;
 
 /// Why a call about a content rule fails, or a schema is refused by one: the inside of [`RegistryError::ContentRule`].
 #[derive(Debug)]
@@ -32,3 +33,25 @@ impl From<ContentRuleError> for RegistryError {
         Self::ContentRule(error)
     }
 }
+
+impl fmt::Display for ContentRuleError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NotFound(name) => write!(f, "Content rule '{name}' not found"),
+            Self::Exists(name) => write!(f, "Another content rule has the name '{name}'; replace it with PUT"),
+            Self::Invalid(reason) => write!(f, "Invalid content rule: {reason}"),
+            Self::TooMany(rules, bytes) => {
+                write!(f, "A registry may have at most {rules} content rules, of {bytes} bytes together")
+            }
+            Self::Broken(subject, violations) => {
+                let details = violations.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+                write!(
+                    f,
+                    "Schema being registered breaks content rules for subject \"{subject}\", details: [{details}]"
+                )
+            }
+        }
+    }
+}
+
+impl std::error::Error for ContentRuleError {}

@@ -4,7 +4,7 @@ use super::ContentRuleError;
 use crate::retry::Stop;
 use crate::settings::SettingTarget;
 use crate::{Denied, Registry, RegistryError};
-use registrar_model::{ContentRule, ContextName, Subject, SubjectGlob};
+use registrar_model::{ChangeKind, ContentRule, ContextName, Subject, SubjectGlob};
 use registrar_store::{Effect, PackedRules};
 
 /// Most rules of a registry.
@@ -51,7 +51,7 @@ impl Registry {
             check_room(rules)
         };
         let state = if rule.is_active { rule.severity.name() } else { "inactive" };
-        let effect = effect("contentRuleChanged", format!("{name}: {}, {state}", rule.rule_type.name()));
+        let effect = effect(ChangeKind::ContentRuleChanged, format!("{name}: {}, {state}", rule.rule_type.name()));
         self.retry("change a content rule", || self.change_rules(&effect, change)).await
     }
 
@@ -63,7 +63,7 @@ impl Registry {
             let removed = rules.remove(at.ok_or_else(|| ContentRuleError::NotFound(name.to_owned()))?);
             check_within(context, &removed, STORED)
         };
-        let effect = effect("contentRuleDeleted", name.to_owned());
+        let effect = effect(ChangeKind::ContentRuleDeleted, name.to_owned());
         self.retry("delete a content rule", || self.change_rules(&effect, change)).await
     }
 
@@ -108,6 +108,6 @@ fn check_room(rules: &[ContentRule]) -> Result<(), ContentRuleError> {
     if fits { Ok(()) } else { Err(ContentRuleError::TooMany(MAX_RULES, MAX_BYTES)) }
 }
 
-fn effect(outcome: &'static str, detail: String) -> Effect {
+fn effect(outcome: ChangeKind, detail: String) -> Effect {
     Effect::new(&Subject::parse(""), outcome).detailed(detail)
 }

@@ -4,7 +4,7 @@ use super::version::deletion;
 use crate::protocol::{Referrer, SubjectState};
 use crate::retry::Stop;
 use crate::{Denied, PendingResponse, Registry, RegistryError};
-use registrar_model::{Subject, Version};
+use registrar_model::{ChangeKind, Subject, Version};
 use registrar_store::{VersionRow, purge_subject, soft_delete_subject};
 
 impl Registry {
@@ -55,9 +55,9 @@ impl Registry {
         let versions: Vec<Version> = rows.iter().map(|row| row.version).collect();
         self.check_response_size(|| Ok(PendingResponse::Versions(versions.clone())))?;
         let (plan, outcome) = if permanent {
-            (purge_subject(state.seen(), &versions), "subjectDeletedPermanently")
+            (purge_subject(state.seen(), &versions), ChangeKind::SubjectDeletedPermanently)
         } else {
-            (soft_delete_subject(state.seen()), "subjectDeleted")
+            (soft_delete_subject(state.seen()), ChangeKind::SubjectDeleted)
         };
         self.commit_change(plan, vec![deletion(subject, rows.last(), outcome)]).await?;
         if permanent {

@@ -3,7 +3,7 @@
 use crate::protocol::SubjectState;
 use crate::retry::{Stop, confirm};
 use crate::{Denied, Registry, RegistryError};
-use registrar_model::{Subject, Version, VersionSpec};
+use registrar_model::{ChangeKind, Subject, Version, VersionSpec};
 use registrar_store::{
     DeletedRow, Effect, LookupAfter, ProtocolStep, PurgeVersion, SoftDeleteVersion, VersionRow, purge_version,
     soft_delete_version,
@@ -96,8 +96,11 @@ impl Registry {
         };
         let written = self.written();
         let delete = SoftDeleteVersion { seen: state.seen(), row: &row, latest, lookup, written };
-        self.commit_change(soft_delete_version(&delete), vec![deletion(&state.subject, Some(&row), "versionDeleted")])
-            .await
+        self.commit_change(
+            soft_delete_version(&delete),
+            vec![deletion(&state.subject, Some(&row), ChangeKind::VersionDeleted)],
+        )
+        .await
     }
 
     /// Deletes a soft-deleted version permanently.
@@ -121,7 +124,7 @@ impl Registry {
         let purge = PurgeVersion { seen: state.seen(), row: &row, highest, lookup, keep_settings, pins_per_commit };
         self.commit_change(
             purge_version(&purge)?,
-            vec![deletion(&state.subject, Some(&row.row), "versionDeletedPermanently")],
+            vec![deletion(&state.subject, Some(&row.row), ChangeKind::VersionDeletedPermanently)],
         )
         .await
     }
@@ -133,7 +136,7 @@ impl Registry {
 }
 
 /// The effect of a delete. `row` is the highest of its versions.
-pub(super) fn deletion(subject: &Subject, row: Option<&VersionRow>, outcome: &'static str) -> Effect {
+pub(super) fn deletion(subject: &Subject, row: Option<&VersionRow>, outcome: ChangeKind) -> Effect {
     Effect {
         version: row.map(|row| (row.version, row.id)),
         before: row.map(|row| row.hash),

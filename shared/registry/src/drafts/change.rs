@@ -5,7 +5,7 @@ use crate::protocol::SubjectState;
 use crate::retry::Stop;
 use crate::{InvalidSchema, Registry, RegistryError, SchemaRequest};
 use registrar_formats::{Strictness, content_hash};
-use registrar_model::{SchemaContent, Subject};
+use registrar_model::{ChangeKind, SchemaContent, Subject};
 use registrar_store::{Body, DraftEntry, DraftNumber, Effect, StoreError, add_draft, remove_draft};
 
 impl Registry {
@@ -50,7 +50,7 @@ impl Registry {
             author: author.map(str::to_owned),
             created: self.written(),
         };
-        let effect = Effect { after: Some(hash), ..Effect::new(subject, "draftCreated") };
+        let effect = Effect { after: Some(hash), ..Effect::new(subject, ChangeKind::DraftCreated) };
         let effect = effect.detailed(format!("draft {}", entry.number));
         self.commit_change(add_draft(state.seen(), &list, &entry, &body), vec![effect]).await?;
         Ok(entry)
@@ -76,7 +76,7 @@ impl Registry {
             let DraftsRead { state, list, .. } = self.read_drafts(subject, None).await?;
             self.check_drafts_mode(&state).await?;
             let entry = list.entry(number).ok_or_else(|| DraftError::NotFound(subject.clone(), number))?;
-            let effect = removal(subject, entry, "draftDiscarded");
+            let effect = removal(subject, entry, ChangeKind::DraftDiscarded);
             self.commit_change(remove_draft(state.seen(), &list, number), vec![effect]).await
         })
         .await
@@ -84,7 +84,7 @@ impl Registry {
 }
 
 /// The event of a draft that is removed.
-pub(crate) fn removal(subject: &Subject, entry: &DraftEntry, outcome: &'static str) -> Effect {
+pub(crate) fn removal(subject: &Subject, entry: &DraftEntry, outcome: ChangeKind) -> Effect {
     let author = entry.author.as_ref().map(|author| format!(" of {author}")).unwrap_or_default();
     Effect { before: Some(entry.hash), ..Effect::new(subject, outcome) }
         .detailed(format!("draft {}{author}", entry.number))

@@ -1,9 +1,12 @@
 //! The errors of drafts, which operations return as [`RegistryError::Draft`].
 
+use crate::MAX_DRAFTS;
 use crate::RegistryError;
 use crate::retry::Stop;
 use registrar_model::Subject;
 use registrar_store::DraftNumber;
+use registrar_store::MAX_DRAFT_BYTES;
+use std::fmt;
 
 /// Why a draft cannot be made, found or approved.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,3 +36,28 @@ impl From<DraftError> for Stop {
         Self::Failed(error.into())
     }
 }
+
+impl fmt::Display for DraftError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NotFound(subject, number) => write!(f, "Subject '{subject}' has no draft {number}"),
+            Self::TooMany(subject) => {
+                write!(f, "Subject '{subject}' has the maximum of {MAX_DRAFTS} drafts; approve or discard one")
+            }
+            Self::TooLarge => write!(f, "A draft may have at most {MAX_DRAFT_BYTES} bytes after compression"),
+            Self::Member(name) => write!(f, "A draft cannot have the member {name}; leave it out"),
+            Self::OwnDraft(subject, number) => write!(
+                f,
+                "Draft {number} of subject '{subject}' must be approved by another principal than its author \
+                 (REGISTRAR_SELF_APPROVAL)"
+            ),
+            Self::ApprovalRequired(subject) => write!(
+                f,
+                "A new version of subject '{subject}' needs the action approveDraft; send the schema to POST \
+                 /subjects/{{subject}}/drafts (REGISTRAR_REQUIRE_APPROVAL)"
+            ),
+        }
+    }
+}
+
+impl std::error::Error for DraftError {}

@@ -2,7 +2,7 @@
 
 use super::{EXPORTER_URL, ExporterError, ExporterRequest, MAX_EXPORTERS};
 use crate::{Registry, RegistryError};
-use registrar_model::Subject;
+use registrar_model::{ChangeKind, Subject};
 use registrar_store::{Effect, ExporterItem, ExporterState, remove_exporter, set_exporter};
 
 const MAX_NAME_BYTES: usize = 249;
@@ -47,7 +47,7 @@ impl Registry {
                 return Err(ExporterError::TooMany.into());
             }
             self.switch_feed(true).await?;
-            self.commit_change(set_exporter(&exporter), effect(&exporter, "exporterCreated")).await
+            self.commit_change(set_exporter(&exporter), effect(&exporter, ChangeKind::ExporterCreated)).await
         })
         .await
     }
@@ -59,22 +59,23 @@ impl Registry {
             let is_paused = self.store.exporter_progress(old.instance).await?.state(&old) == ExporterState::Paused;
             let (new, outcome) = match change.clone() {
                 ExporterChange::Pause if old.is_paused => return Ok(()),
-                ExporterChange::Pause => (ExporterItem { is_paused: true, ..old }, "exporterPaused"),
+                ExporterChange::Pause => (ExporterItem { is_paused: true, ..old }, ChangeKind::ExporterPaused),
                 ExporterChange::Resume if !is_paused => return Err(ExporterError::Running(old.name).into()),
                 ExporterChange::Resume => {
-                    (ExporterItem { is_paused: false, run: old.run + 1, ..old }, "exporterResumed")
+                    (ExporterItem { is_paused: false, run: old.run + 1, ..old }, ChangeKind::ExporterResumed)
                 }
                 _ if !is_paused => return Err(ExporterError::NotPaused(old.name).into()),
-                ExporterChange::Reset => {
-                    (ExporterItem { is_paused: true, pass: old.pass + 1, run: old.run + 1, ..old }, "exporterReset")
-                }
+                ExporterChange::Reset => (
+                    ExporterItem { is_paused: true, pass: old.pass + 1, run: old.run + 1, ..old },
+                    ChangeKind::ExporterReset,
+                ),
                 ExporterChange::Update(request) => {
                     let new = self.applied(&old, *request)?;
                     if new == old {
                         return Ok(());
                     }
                     let pass = old.pass + u64::from(!copies_alike(&old, &new));
-                    (ExporterItem { is_paused: true, pass, ..new }, "exporterChanged")
+                    (ExporterItem { is_paused: true, pass, ..new }, ChangeKind::ExporterChanged)
                 }
             };
             if !new.is_paused {
@@ -90,7 +91,7 @@ impl Registry {
     pub async fn delete_exporter(&self, name: &str) -> Result<(), RegistryError> {
         self.retry("delete an exporter", || async {
             let old = self.store.exporter(name).await?.ok_or_else(|| ExporterError::NotFound(name.to_owned()))?;
-            self.commit_change(remove_exporter(&old), effect(&old, "exporterDeleted")).await
+            self.commit_change(remove_exporter(&old), effect(&old, ChangeKind::ExporterDeleted)).await
         })
         .await
     }
@@ -104,7 +105,7 @@ fn copies_alike(old: &ExporterItem, new: &ExporterItem) -> bool {
         && (old.copies_keys(), old.deletes_missing()) == (new.copies_keys(), new.deletes_missing())
 }
 
-fn effect(exporter: &ExporterItem, outcome: &'static str) -> Vec<Effect> {
+fn effect(exporter: &ExporterItem, outcome: ChangeKind) -> Vec<Effect> {
     let detail = format!("exporter {} to {}", exporter.name, exporter.setting(EXPORTER_URL).unwrap_or_default());
     vec![Effect::new(&Subject::parse(""), outcome).detailed(detail)]
 }

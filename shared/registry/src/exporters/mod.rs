@@ -1,5 +1,7 @@
 //! The definitions of exporters. `registrar-exporters` does the copying.
 
+use std::fmt;
+
 mod change;
 mod destinations;
 mod request;
@@ -43,3 +45,24 @@ impl From<ExporterError> for crate::retry::Stop {
         Self::Failed(error.into())
     }
 }
+
+impl fmt::Display for ExporterError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NotFound(name) => write!(f, "Exporter '{name}' not found"),
+            Self::InvalidName => f.write_str(
+                "The name of an exporter must have 1 to 249 letters, digits, '.', '_' or '-', and cannot be changed",
+            ),
+            Self::InvalidConfig(why) => write!(f, "Invalid exporter: {why}"),
+            Self::InvalidSubjects(pattern) => {
+                write!(f, "'{pattern}' in subjects is not a subject, or a prefix with a * at its end")
+            }
+            Self::Exists(name) => write!(f, "Exporter '{name}' already exists"),
+            Self::Running(name) => write!(f, "Exporter '{name}' is already running"),
+            Self::NotPaused(name) => write!(f, "Exporter '{name}' must be paused first"),
+            Self::TooMany => write!(f, "A registry may have {MAX_EXPORTERS} exporters; delete one"),
+        }
+    }
+}
+
+impl std::error::Error for ExporterError {}

@@ -3,7 +3,7 @@
 use super::KeyRegistryError as Error;
 use crate::retry::Stop;
 use crate::{Registry, RegistryError};
-use registrar_model::{Dek, DekName, VersionSpec};
+use registrar_model::{ChangeKind, Dek, DekName, VersionSpec};
 
 /// What happens to versions of a DEK.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,11 +26,11 @@ pub enum DekVersions {
 }
 
 impl DekChange {
-    pub(super) const fn outcome(self) -> &'static str {
+    pub(super) const fn outcome(self) -> ChangeKind {
         match self {
-            Self::SoftDelete => "dekDeleted",
-            Self::PermanentDelete => "dekDeletedPermanently",
-            Self::Undelete => "dekUndeleted",
+            Self::SoftDelete => ChangeKind::DekDeleted,
+            Self::PermanentDelete => ChangeKind::DekDeletedPermanently,
+            Self::Undelete => ChangeKind::DekUndeleted,
         }
     }
 

@@ -7,7 +7,7 @@ use super::{KeyMaterial, KeyRegistryError as Error, ShownDek};
 use crate::retry::Stop;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
-use registrar_model::{Dek, DekName};
+use registrar_model::{ChangeKind, Dek, DekName};
 use registrar_store::MAX_DEK_BYTES;
 
 /// Twice the base64 of the longest ciphertext of AWS KMS.
@@ -71,8 +71,8 @@ impl Registry {
             return Err(Error::TooMany(state.item.versions.len()).into());
         }
         let outcome = match seen {
-            None => "dekCreated",
-            Some(_) if request.rewrap => "dekRewrapped",
+            None => ChangeKind::DekCreated,
+            Some(_) if request.rewrap => ChangeKind::DekRewrapped,
             Some(_) if request.deleted => DekChange::SoftDelete.outcome(),
             Some(_) => DekChange::Undelete.outcome(),
         };

@@ -5,7 +5,7 @@ use super::{KeyMaterial, KeyRegistryError as Error};
 use crate::retry::{Stop, confirm};
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
-use registrar_model::{Dek, DekName, Kek, VersionSpec};
+use registrar_model::{ChangeKind, Dek, DekName, Kek, VersionSpec};
 use registrar_store::{DekItem, Effect, Key, ProtocolStep, set_deks};
 
 /// One version of a DEK in an answer.
@@ -87,7 +87,7 @@ impl Registry {
         &self,
         DekState { kek, item }: &DekState,
         changed: &DekItem,
-        outcome: &'static str,
+        outcome: ChangeKind,
         versions: &str,
     ) -> Result<(), Stop> {
         let detail = format!("KEK {}, {}, {versions}", kek.name, item.name.algorithm.name());

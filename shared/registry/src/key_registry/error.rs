@@ -3,6 +3,7 @@
 use crate::RegistryError;
 use crate::retry::Stop;
 use registrar_model::KekName;
+use std::fmt;
 
 /// Why an operation on a KEK or DEK fails. A text is the name of the KEK, or the subject of the DEK.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,3 +48,31 @@ impl From<KeyRegistryError> for Stop {
 pub(super) fn at_most(member: &'static str, bytes: usize, most: usize) -> Result<(), KeyRegistryError> {
     if bytes <= most { Ok(()) } else { Err(KeyRegistryError::TooLong(member, most)) }
 }
+
+impl fmt::Display for KeyRegistryError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NotFound(name) => write!(f, "Key '{name}' not found"),
+            Self::NotSoftDeleted(name) => {
+                write!(f, "Key '{name}' was not deleted first before being permanently deleted")
+            }
+            Self::KekSoftDeleted(name) => write!(f, "Key '{name}' must be undeleted first"),
+            Self::Exists(name) => write!(f, "Key '{name}' already exists; use a different value"),
+            Self::TooMany(count) => write!(f, "A maximum of {count} keys already exist"),
+            Self::Invalid(member) => write!(f, "Invalid or missing value for field '{member}' of key"),
+            Self::TooLong(member, bytes) => {
+                write!(f, "Invalid or missing value for field '{member}' of key: it has more than {bytes} bytes")
+            }
+            Self::Referenced(name) => write!(f, "One or more references exist to the key '{name}'"),
+            Self::KmsKeyNotListed(name) => write!(
+                f,
+                "This server does not use the KMS key of '{name}'; list it (on AWS, KekKmsKeyArns), or do not share \
+                 the key"
+            ),
+            Self::KmsDenied(name, _) => write!(f, "The KMS denies this server the key of '{name}'"),
+            Self::KmsFailed(name, _) => write!(f, "The KMS could not wrap or unwrap a DEK with the key of '{name}'"),
+        }
+    }
+}
+
+impl std::error::Error for KeyRegistryError {}

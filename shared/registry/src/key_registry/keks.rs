@@ -4,7 +4,7 @@ use super::KeyRegistryError as Error;
 use super::error::at_most;
 use crate::retry::Stop;
 use crate::{Registry, RegistryError};
-use registrar_model::{Kek, KekName, KmsProps, Subject, Update};
+use registrar_model::{ChangeKind, Kek, KekName, KmsProps, Subject, Update};
 use registrar_store::{Effect, KekItem, remove_kek, set_kek};
 
 /// A KEK to create, as the client has sent it.
@@ -61,7 +61,7 @@ impl Registry {
             if tests_sharing && kek.shared {
                 self.usable(kek)?.test().await?;
             }
-            let outcome = if seen.is_some() { outcome_of(kek.deleted) } else { "kekCreated" };
+            let outcome = if seen.is_some() { outcome_of(kek.deleted) } else { ChangeKind::KekCreated };
             self.write_kek(seen.as_ref(), kek.clone(), outcome, false).await
         })
         .await
@@ -84,7 +84,7 @@ impl Registry {
             if kek == seen.kek {
                 return Ok(seen.into());
             }
-            self.write_kek(Some(&seen.kek), kek, "kekChanged", false).await
+            self.write_kek(Some(&seen.kek), kek, ChangeKind::KekChanged, false).await
         })
         .await
     }
@@ -98,8 +98,10 @@ impl Registry {
             }
             match (permanent, kek.deleted) {
                 (true, true) => {
-                    let effect =
-                        Effect { before: Some(KekItem::hash_of(&kek)), ..effect(&kek, "kekDeletedPermanently") };
+                    let effect = Effect {
+                        before: Some(KekItem::hash_of(&kek)),
+                        ..effect(&kek, ChangeKind::KekDeletedPermanently)
+                    };
                     self.commit_change(remove_kek(&kek), vec![effect]).await
                 }
                 (true, false) => Err(Error::NotSoftDeleted(name.to_string()).into()),
@@ -140,7 +142,7 @@ impl Registry {
         &self,
         seen: Option<&Kek>,
         kek: Kek,
-        outcome: &'static str,
+        outcome: ChangeKind,
         needs_no_live_dek: bool,
     ) -> Result<ShownKek, Stop> {
         let written = self.written();
@@ -156,12 +158,12 @@ pub(super) fn in_scope(item: Option<KekItem>, name: &KekName, deleted: bool) -> 
     item.filter(|item| deleted || !item.kek.deleted).ok_or_else(|| Error::NotFound(name.to_string()))
 }
 
-const fn outcome_of(deleted: bool) -> &'static str {
-    if deleted { "kekDeleted" } else { "kekUndeleted" }
+const fn outcome_of(deleted: bool) -> ChangeKind {
+    if deleted { ChangeKind::KekDeleted } else { ChangeKind::KekUndeleted }
 }
 
 /// `kmsProps` stay out of the event, since clients put credentials there.
-fn effect(kek: &Kek, outcome: &'static str) -> Effect {
+fn effect(kek: &Kek, outcome: ChangeKind) -> Effect {
     let Kek { name, kms_type, kms_key_id, shared, .. } = kek;
     Effect::new(&Subject::parse(""), outcome).detailed(format!("KEK {name}, {kms_type} {kms_key_id}, shared {shared}"))
 }

@@ -116,3 +116,12 @@ impl UsableKek<'_> {
         KeyRegistryError::KmsFailed(self.kek.name.clone(), why.to_owned())
     }
 }
+
+impl fmt::Display for KmsError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (Self::Transient(why) | Self::Denied(why) | Self::Foreign(why) | Self::Failed(why)) = self;
+        f.write_str(why)
+    }
+}
+
+impl std::error::Error for KmsError {}

@@ -5,7 +5,7 @@
 
 use super::SubjectState;
 use crate::{Registry, RegistryError};
-use registrar_model::{Mode, SchemaId};
+use registrar_model::{ChangeKind, Mode, SchemaId};
 use registrar_store::{Effect, Key};
 
 /// What a version must be before a write.
@@ -45,7 +45,8 @@ impl Registry {
                     let found =
                         fetched.version(subject, *number)?.map_or(ExpectedId::Absent, |row| ExpectedId::Is(row.id));
                     // An import whose response was lost is sent again.
-                    found == expected || (outcome == "imported" && found == ExpectedId::Is(*id))
+                    found == expected
+                        || (ChangeKind::parse(outcome) == Some(ChangeKind::Imported) && found == ExpectedId::Is(*id))
                 }
             };
             if !has_id || self.expectation.mode.is_some_and(|mode| mode != state.mode()) {

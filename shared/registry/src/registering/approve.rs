@@ -6,7 +6,7 @@ use crate::drafts::{DraftsRead, removal};
 use crate::retry::{Stop, confirm};
 use crate::{DraftError, PendingResponse, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest};
 use registrar_access::{Action, Resource};
-use registrar_model::{SchemaContent, SchemaId, Subject, Version};
+use registrar_model::{ChangeKind, SchemaContent, SchemaId, Subject, Version};
 use registrar_store::{
     Draft, DraftEntry, DraftList, DraftNumber, Effect, Plan, ProtocolStep, remove_draft, take_draft,
 };
@@ -30,7 +30,7 @@ impl Approval {
     }
 
     fn effect(&self, version: Version, id: SchemaId) -> Effect {
-        Effect { version: Some((version, id)), ..removal(&self.subject, &self.entry, "draftApproved") }
+        Effect { version: Some((version, id)), ..removal(&self.subject, &self.entry, ChangeKind::DraftApproved) }
     }
 }
 

@@ -10,7 +10,7 @@ use futures_util::TryFutureExt;
 use futures_util::future::try_join;
 use registrar_access::{Action, Resource};
 use registrar_metrics::{Label, Metric};
-use registrar_model::SchemaId;
+use registrar_model::{ChangeKind, SchemaId};
 use registrar_store::table::limits::MAX_ACTIONS;
 use registrar_store::{
     Body, DeletedRow, Effect, Intent, IntentId, Key, NewVersion, Overwritten, ProtocolStep, StoreError, Target,
@@ -224,9 +224,9 @@ impl Registration<'_> {
 
     fn effect(&self, id: SchemaId) -> Effect {
         let outcome = match self.import {
-            Some(_) => "imported",
-            None if self.options.force => "registeredUnchecked",
-            None => "registered",
+            Some(_) => ChangeKind::Imported,
+            None if self.options.force => ChangeKind::RegisteredUnchecked,
+            None => ChangeKind::Registered,
         };
         Effect {
             version: Some((self.version, id)),

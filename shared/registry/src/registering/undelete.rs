@@ -9,7 +9,7 @@ use crate::retry::Stop;
 use crate::schema::IncomingSchema;
 use crate::{Denied, Registry, RegistryError, SchemaRequest, StatedVersion};
 use registrar_formats::Strictness;
-use registrar_model::{Subject, Version, VersionSpec};
+use registrar_model::{ChangeKind, Subject, Version, VersionSpec};
 use registrar_store::{Effect, Intent, IntentId, ReferenceTarget, Undelete, VersionRow, undelete_version};
 
 impl Registry {
@@ -141,7 +141,7 @@ impl Registry {
             version: Some((row.version, row.id)),
             after: Some(row.hash),
             detail: force.then(|| "without a compatibility check".to_owned()),
-            ..Effect::new(subject, "versionUndeleted")
+            ..Effect::new(subject, ChangeKind::VersionUndeleted)
         };
         self.commit_change(plan, vec![effect]).await?;
         claims.committed();

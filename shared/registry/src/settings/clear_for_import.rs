@@ -11,7 +11,7 @@ use crate::retry::Stop;
 use crate::{Denied, Registry, RegistryError};
 use futures_util::future::join_all;
 use registrar_access::Action;
-use registrar_model::{Mode, Subject};
+use registrar_model::{ChangeKind, Mode, Subject};
 use registrar_store::{Effect, ListedState, clear_subject};
 
 impl Registry {
@@ -60,8 +60,11 @@ impl Registry {
         }
         referred.check(&state.subject)?;
         self.settle(&referred).await?;
-        self.commit_change(clear_subject(state.seen(), mode), vec![Effect::new(&state.subject, "clearedForImport")])
-            .await?;
+        self.commit_change(
+            clear_subject(state.seen(), mode),
+            vec![Effect::new(&state.subject, ChangeKind::ClearedForImport)],
+        )
+        .await?;
         Ok(self.sweep_after_commit(&state.subject).await?)
     }
 

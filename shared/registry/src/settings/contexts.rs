@@ -5,7 +5,7 @@ use crate::retry::Stop;
 use crate::{ContextDescription, Registry, RegistryError};
 use futures_util::future::try_join3;
 use registrar_access::{Action, Resource};
-use registrar_model::{ContextName, JavaString, Subject, Update};
+use registrar_model::{ChangeKind, ContextName, JavaString, Subject, Update};
 use registrar_store::{Effect, ProtocolStep, describe_context, remove_context};
 
 /// Longest description, in bytes.
@@ -46,7 +46,10 @@ impl Registry {
             return Ok(ContextDescription { name: name.clone(), description: item.description });
         }
         let write = || {
-            self.commit_change(describe_context(name, &description), vec![Effect::new(&as_subject, "contextDescribed")])
+            self.commit_change(
+                describe_context(name, &description),
+                vec![Effect::new(&as_subject, ChangeKind::ContextDescribed)],
+            )
         };
         self.retry("describe a context", write).await?;
         let description = if let Update::Set(text) = description { Some(text) } else { None };
@@ -75,7 +78,7 @@ impl Registry {
         if self.store.enabled(ProtocolStep::ContextEmpty) {
             self.check_empty(name).await?;
         }
-        let effect = Effect::new(&Subject::new(name.clone(), ""), "contextDeleted");
+        let effect = Effect::new(&Subject::new(name.clone(), ""), ChangeKind::ContextDeleted);
         self.commit_change(remove_context(name, revision), vec![effect]).await
     }
 

@@ -4,7 +4,7 @@ use crate::protocol::SubjectState;
 use crate::retry::Stop;
 use crate::{Denied, Registry, RegistryError};
 use registrar_metrics::{Label, Metric};
-use registrar_model::{DatedState, SchemaId, Subject, Version, VersionSpec, VersionState};
+use registrar_model::{ChangeKind, DatedState, SchemaId, Subject, Version, VersionSpec, VersionState};
 use registrar_store::{Effect, ProtocolStep, StateChange, Target, VersionRow, set_state};
 
 /// A version with its state.
@@ -103,9 +103,9 @@ impl Registry {
 
 fn effect(subject: &Subject, row: &VersionRow, state: VersionState) -> Effect {
     let outcome = match state {
-        VersionState::Enabled => "versionEnabled",
-        VersionState::Deprecated => "versionDeprecated",
-        VersionState::Disabled => "versionDisabled",
+        VersionState::Enabled => ChangeKind::VersionEnabled,
+        VersionState::Deprecated => ChangeKind::VersionDeprecated,
+        VersionState::Disabled => ChangeKind::VersionDisabled,
     };
     Effect {
         version: Some((row.version, row.id)),

@@ -4,7 +4,7 @@ use super::key::EVENT_PREFIX;
 use crate::StoreError;
 use crate::table::attributes::{Attributes, binary, number, text};
 use crate::table::{Item, Value};
-use registrar_model::{Guid, SchemaId, SchemaType, Sha256Hash, Subject, Version};
+use registrar_model::{ChangeKind, Guid, SchemaId, SchemaType, Sha256Hash, Subject, Version};
 use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
@@ -99,12 +99,17 @@ pub struct Effect {
 }
 
 impl Effect {
+    /// What has happened; `None` if a later release has written the event.
+    pub fn kind(&self) -> Option<ChangeKind> {
+        ChangeKind::parse(&self.outcome)
+    }
+
     /// An effect of which nothing more is to say.
-    pub fn new(subject: &Subject, outcome: &'static str) -> Self {
+    pub fn new(subject: &Subject, outcome: ChangeKind) -> Self {
         let (version, schema, before, after, detail, is_unauthorized) = Default::default();
         Self {
             subject: subject.clone(),
-            outcome: outcome.into(),
+            outcome: outcome.name().into(),
             version,
             schema,
             before,

@@ -8,6 +8,7 @@ use crate::table::attributes::{Attributes, number, text};
 use crate::table::{Change, Item, Outcome, Range, Test};
 use crate::{Action, Guard, GuardName, Key, Plan, PlanName, SETTLING, Store, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
+use std::fmt;
 use std::time::Duration;
 
 /// Most changes that one transaction numbers or removes.
@@ -230,3 +231,18 @@ impl Store {
 fn continues(logged: &[Logged], after: u64) -> bool {
     logged.first().is_some_and(|next| next.before.position == after)
 }
+
+impl fmt::Display for FeedError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+Self::Off => f.write_str("The feed of changes is off; turn it on with `registrar changes on` (REGISTRAR_CHANGES; on AWS, Changes)"),
+Self::Gone => f.write_str("Changes after this cursor are missing: they have expired, the data was restored, or the feed was off; take \
+             the cursor of after=now, then read the registry again"),
+Self::OldLayout => f.write_str("The feed of changes needs layout 3, which keeps older releases from writing; run `registrar upgrade`"),
+Self::NoConsumer(name) => write!(f, "Webhook '{name}' not found"),
+Self::Store(error) => error.fmt(f),
+}
+    }
+}
+
+impl std::error::Error for FeedError {}

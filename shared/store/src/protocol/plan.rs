@@ -6,6 +6,7 @@ use crate::references::intent::Intent;
 use crate::response_cache::epochs::Raise;
 use crate::table::{Change, Test};
 use crate::{Counts, Effect, Layout, StoreError};
+use std::fmt;
 
 /// One transaction. At most one action an item, as DynamoDB demands.
 #[derive(Clone, Debug)]
@@ -41,6 +42,17 @@ pub enum PlanError {
     /// The new items cannot be made: they are too large, or a value cannot be encrypted.
     Store(StoreError),
 }
+
+impl fmt::Display for PlanError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Inconsistent => f.write_str("the items that were read contradict each other"),
+            Self::Store(error) => error.fmt(f),
+        }
+    }
+}
+
+impl std::error::Error for PlanError {}
 
 impl From<StoreError> for PlanError {
     fn from(error: StoreError) -> Self {

@@ -11,7 +11,7 @@ use crate::table::Item;
 use crate::table::attributes::number;
 use crate::verify::subject_of;
 use crate::{AuditEvent, COPIES, DekItem, DraftList, KEY_COPIES, Key, KeyItem, Layout, Scope, StoreError, layout};
-use registrar_model::KekName;
+use registrar_model::{ChangeKind, KekName};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Mending {
@@ -97,7 +97,8 @@ impl Mending {
             copies.entry(key.id).or_default().push((key, item));
         }
         let events = self.events()?;
-        let revocations: Vec<_> = events.iter().filter(|(event, _)| event.effect.outcome == "keyRevoked").collect();
+        let revocations: Vec<_> =
+            events.iter().filter(|(event, _)| event.effect.kind() == Some(ChangeKind::KeyRevoked)).collect();
         for (id, copies) in copies {
             let keys: Vec<_> = (0..KEY_COPIES).map(|copy| Key::KeyCopy(id, copy)).chain([Key::ListedKey(id)]).collect();
             let Some((newest, item)) = copies.iter().max_by_key(|(key, _)| key.revision) else { continue };

@@ -44,13 +44,58 @@ pub enum Ending {
 impl Ending {
     /// Reads the kind of a change and its version; `None` if it ends nothing.
     pub fn of(outcome: &str, version: Option<u32>) -> Option<Self> {
-        match outcome {
-            "versionDeletedPermanently" => version.map(Self::Version),
-            "imported" => version.map(Self::Overwritten),
-            "subjectDeletedPermanently" | "clearedForImport" => Some(Self::Subject(version.unwrap_or(u32::MAX))),
-            "configChanged" | "configDeleted" | "contextDeleted" => Some(Self::Config),
-            "associationsChanged" | "associationsDeleted" => Some(Self::Association),
-            _ => None,
+        use registrar_model::ChangeKind as Kind;
+        match Kind::parse(outcome)? {
+            Kind::VersionDeletedPermanently => version.map(Self::Version),
+            Kind::Imported => version.map(Self::Overwritten),
+            Kind::SubjectDeletedPermanently | Kind::ClearedForImport => {
+                Some(Self::Subject(version.unwrap_or(u32::MAX)))
+            }
+            Kind::ConfigChanged | Kind::ConfigDeleted | Kind::ContextDeleted => Some(Self::Config),
+            Kind::AssociationsChanged | Kind::AssociationsDeleted => Some(Self::Association),
+            Kind::Registered
+            | Kind::RegisteredUnchecked
+            | Kind::VersionDeleted
+            | Kind::VersionUndeleted
+            | Kind::VersionDeprecated
+            | Kind::VersionDisabled
+            | Kind::VersionEnabled
+            | Kind::SubjectDeleted
+            | Kind::DraftCreated
+            | Kind::DraftDiscarded
+            | Kind::DraftApproved
+            | Kind::ModeChanged
+            | Kind::ModeDeleted
+            | Kind::ContextDescribed
+            | Kind::ContentRuleChanged
+            | Kind::ContentRuleDeleted
+            | Kind::KekCreated
+            | Kind::KekChanged
+            | Kind::KekDeleted
+            | Kind::KekDeletedPermanently
+            | Kind::KekUndeleted
+            | Kind::DekCreated
+            | Kind::DekRewrapped
+            | Kind::DekDeleted
+            | Kind::DekDeletedPermanently
+            | Kind::DekUndeleted
+            | Kind::ExporterCreated
+            | Kind::ExporterChanged
+            | Kind::ExporterPaused
+            | Kind::ExporterResumed
+            | Kind::ExporterReset
+            | Kind::ExporterDeleted
+            | Kind::KeyCreated
+            | Kind::KeyRotated
+            | Kind::KeyRevoked
+            | Kind::KeyRestored
+            | Kind::KeysExported
+            | Kind::PolicyChanged
+            | Kind::FeedSwitchedOn
+            | Kind::FeedSwitchedOff
+            | Kind::WebhookResent
+            | Kind::WebhookForgotten
+            | Kind::IdsReserved => None,
         }
     }
 

@@ -1,28 +1,16 @@
-//! The codes and texts of errors about the feed.
+//! The codes of the errors of the feed.
 
-use crate::protocol::refusal::Refusal;
 use registrar_api::ErrorCode as Code;
-use registrar_store::{FeedError, StoreError};
+use registrar_store::FeedError;
 
 pub(crate) const OF_REPLICA: &str = "A replica has no feed of changes; read it in the region that writes";
 
-/// `of_store` words a failure of the table.
-pub(crate) fn refusal(error: FeedError, of_store: impl FnOnce(StoreError) -> Refusal) -> Refusal {
+pub(crate) fn code(error: &FeedError) -> Code {
     match error {
-        FeedError::Off => Refusal::new(
-            Code::FeedOff,
-            "The feed of changes is off; turn it on with `registrar changes on` (REGISTRAR_CHANGES; on AWS, Changes)",
-        ),
-        FeedError::Gone => Refusal::new(
-            Code::CursorGone,
-            "Changes after this cursor are missing: they have expired, the data was restored, or the feed was off; take \
-             the cursor of after=now, then read the registry again",
-        ),
-        FeedError::OldLayout => Refusal::new(
-            Code::Denied,
-            "The feed of changes needs layout 3, which keeps older releases from writing; run `registrar upgrade`",
-        ),
-        FeedError::NoConsumer(name) => Refusal::new(Code::WebhookNotFound, format!("Webhook '{name}' not found")),
-        FeedError::Store(error) => of_store(error),
+        FeedError::Off => Code::FeedOff,
+        FeedError::Gone => Code::CursorGone,
+        FeedError::OldLayout => Code::Denied,
+        FeedError::NoConsumer(..) => Code::WebhookNotFound,
+        FeedError::Store(..) => Code::Store,
     }
 }

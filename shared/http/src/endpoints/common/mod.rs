@@ -4,7 +4,6 @@ pub(crate) mod answers;
 pub(crate) mod metadata;
 pub(crate) mod pending;
 pub(crate) mod pending_response;
-pub(crate) mod posted;
 pub(crate) mod rule_set;
 pub(crate) mod schema_request;
 pub(crate) mod tags;

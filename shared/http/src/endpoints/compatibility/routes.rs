@@ -2,9 +2,7 @@
 
 use super::parameters::VERBOSE;
 use crate::endpoints::common::answers::show_verdict;
-use crate::endpoints::common::posted::invalid_schema;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
-use crate::endpoints::states::errors::{disabled, target_disabled};
 use crate::protocol::parameters::NORMALIZE;
 use crate::protocol::shape::Shape::Named;
 use crate::service::call::{Answer, Call, json};
@@ -80,15 +78,11 @@ fn options(call: &Call) -> CheckOptions {
 fn answer(call: &Call, verdict: Result<Verdict, RegistryError>) -> Answer {
     let verbose = call.query.flag(&VERBOSE);
     let verdict = match verdict {
-        Err(RegistryError::InvalidSchema(reason)) if verbose => {
-            Verdict { is_compatible: false, messages: vec![invalid_schema(&reason)], advice: None }
-        }
-        Err(RegistryError::TargetDisabled(subject, version)) if verbose => {
-            Verdict { is_compatible: false, messages: vec![target_disabled(&subject, version)], advice: None }
-        }
-        Err(RegistryError::Disabled(how @ registrar_registry::Disabled::Content(..))) if verbose => {
-            Verdict { is_compatible: false, messages: vec![disabled(&how).1], advice: None }
-        }
+        Err(
+            error @ (RegistryError::InvalidSchema(_)
+            | RegistryError::TargetDisabled(..)
+            | RegistryError::Disabled(registrar_registry::Disabled::Content(..))),
+        ) if verbose => Verdict { is_compatible: false, messages: vec![error.to_string()], advice: None },
         other => other?,
     };
     json(&show_verdict(&verdict, verbose))

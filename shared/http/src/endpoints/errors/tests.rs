@@ -1,7 +1,9 @@
 //! Every variant with its code and text, as rest-api.md §5 and §1.8 give them.
 
 use super::*;
+use registrar_model::Subject;
 use registrar_model::{Rule, RuleSet, SchemaContent, SchemaId, SchemaType, Version, VersionSpec};
+use registrar_registry::{Denied, InvalidMode};
 use registrar_registry::{InvalidSchema, Posted};
 
 fn rule_set_error() -> registrar_model::RuleSetError {

@@ -1,8 +1,8 @@
 //! The message about a schema that does not parse, which for Avro repeats the request as Java prints it
 //! (rest-api.md §5 "42201 texts").
 
+use crate::{InvalidSchema, Posted};
 use registrar_model::{JavaString, Metadata, Reference, Rule, RuleSet, SchemaType};
-use registrar_registry::{InvalidSchema, Posted};
 use std::fmt::Display;
 
 /// `details` is the message of the parser.

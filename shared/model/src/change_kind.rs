@@ -1,0 +1,94 @@
+//! What a change can be.
+
+use strum::{EnumString, IntoStaticStr, VariantNames};
+
+/// What can happen to a registry. The names are the outcomes of audit events, and after `registrar.` the types of changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "camelCase")]
+#[expect(missing_docs, reason = "each name says what has happened")]
+pub enum ChangeKind {
+    Registered,
+    RegisteredUnchecked,
+    Imported,
+    ClearedForImport,
+    VersionDeleted,
+    VersionDeletedPermanently,
+    VersionUndeleted,
+    VersionDeprecated,
+    VersionDisabled,
+    VersionEnabled,
+    SubjectDeleted,
+    SubjectDeletedPermanently,
+    AssociationsChanged,
+    AssociationsDeleted,
+    DraftCreated,
+    DraftDiscarded,
+    DraftApproved,
+    ConfigChanged,
+    ConfigDeleted,
+    ModeChanged,
+    ModeDeleted,
+    ContextDescribed,
+    ContextDeleted,
+    ContentRuleChanged,
+    ContentRuleDeleted,
+    KekCreated,
+    KekChanged,
+    KekDeleted,
+    KekDeletedPermanently,
+    KekUndeleted,
+    DekCreated,
+    DekRewrapped,
+    DekDeleted,
+    DekDeletedPermanently,
+    DekUndeleted,
+    ExporterCreated,
+    ExporterChanged,
+    ExporterPaused,
+    ExporterResumed,
+    ExporterReset,
+    ExporterDeleted,
+    KeyCreated,
+    KeyRotated,
+    KeyRevoked,
+    KeyRestored,
+    KeysExported,
+    PolicyChanged,
+    FeedSwitchedOn,
+    FeedSwitchedOff,
+    WebhookResent,
+    WebhookForgotten,
+    IdsReserved,
+}
+
+/// The names of all kinds.
+pub const OUTCOMES: &[&str] = ChangeKind::VARIANTS;
+
+impl ChangeKind {
+    /// Reads a name; `None` for a kind that only another release knows.
+    pub fn parse(name: &str) -> Option<Self> {
+        name.parse().ok()
+    }
+
+    /// The name in events and in the table.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Whether it changes a KEK or a DEK.
+    pub fn is_of_key_registry(self) -> bool {
+        matches!(
+            self,
+            Self::KekCreated
+                | Self::KekChanged
+                | Self::KekDeleted
+                | Self::KekDeletedPermanently
+                | Self::KekUndeleted
+                | Self::DekCreated
+                | Self::DekRewrapped
+                | Self::DekDeleted
+                | Self::DekDeletedPermanently
+                | Self::DekUndeleted
+        )
+    }
+}
