@@ -2,11 +2,11 @@
 //! search hints.
 
 use crate::failure::{Exit, Failure};
-use crate::output::{Output, plain};
+use crate::output::{Output, note, plain};
 use clap::Args;
 use registrar_formats::search::hint_of;
-use registrar_server::{DataPlace, read_keys, recount_folder};
-use registrar_store::{Counts, Gauge, Store, StoreError, Verification};
+use registrar_server::{DataPlace, read_keys, recount_folder, with_remedy};
+use registrar_store::{Counts, Gauge, Store, Verification};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
@@ -40,10 +40,7 @@ impl ItemFlags {
 
     /// Checks the items. Counts that differ are shown, and are no finding: a write during the scan may cause that.
     pub(crate) async fn verify(&self, place: &DataPlace, output: Output) -> Result<(), Failure> {
-        let failed = |error| match error {
-            StoreError::Locked(_) => format!("{place}: {error}; name the keys with --key-file"),
-            _ => format!("{place}: {error}"),
-        };
+        let failed = |error| format!("{place}: {}", with_remedy(&error));
         let store = self.open(place).await?;
         let repair = if self.repair {
             Some(Box::pin(registrar_server::repair(&store, self.dry_run)).await.map_err(failed)?)
@@ -66,6 +63,7 @@ impl ItemFlags {
         let mut result = response(&found, recounts, reindexed);
         let mut lines = Vec::new();
         if let Some(repair) = &repair {
+            note("warning: if a write was lost without a trace, its version number and its id may be used again");
             result["repair"] = crate::repair_report::json(repair);
             lines = crate::repair_report::lines(repair, self.dry_run);
         }
@@ -86,7 +84,9 @@ Some(_) => "the repair cannot mend all findings",
             return Err(format!("{place} is not a folder"));
         }
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();
-        Ok(place.connect(0).await?.store.with_keys(keys).with_exact_hash(registrar_formats::content_hash))
+        let writes = (self.repair && !self.dry_run) || self.recount || self.reindex;
+        let opened = if writes { place.connect(0).await? } else { place.connect_to_read(0).await? };
+        Ok(opened.with_keys(keys).store.with_exact_hash(registrar_formats::content_hash))
     }
 }
 

@@ -1,19 +1,21 @@
 //! `registrar backup`.
 
+use crate::client::variable;
 use crate::failure::{Exit, Failure};
 use crate::help::offline;
+use crate::output::note;
 use clap::Args;
-use registrar_settings::declared::REGISTRAR_DATA;
+use registrar_settings::declared::{self, REGISTRAR_DATA};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 #[command(after_help = offline(&["registrar backup --data registrar-data registrar-backup"]))]
 pub(crate) struct Backup {
-    /// Folder of the embedded database
-    #[arg(long, value_name = "DIR", env = REGISTRAR_DATA.name(), hide_env_values = true, default_value = REGISTRAR_DATA.kind.default)]
-    data: String,
-    /// New or empty folder for the copy; `registrar serve --data` opens it
+    /// Folder of the embedded database [default: registrar-data, unless a variable names another registry]
+    #[arg(long, value_name = "DIR", env = REGISTRAR_DATA.name(), hide_env_values = true)]
+    data: Option<String>,
+    /// New or empty folder for the copy; `registrar serve --data` opens it read-only
     #[arg(value_name = "TARGET")]
     to: PathBuf,
     /// Accepted only to say what to do instead.
@@ -28,10 +30,32 @@ impl Backup {
                 "backup needs a registrar's data folder (--data); `registrar export` copies a registry behind a URL",
             ));
         }
-        let data = Path::new(if self.data.is_empty() { REGISTRAR_DATA.kind.default } else { &self.data });
+        let data = match self.data.as_deref() {
+            None | Some("") => default_folder()?,
+            Some(named) => Path::new(named),
+        };
         let items = registrar_embedded::backup(data, &self.to).map_err(|error| error.to_string())?;
         // The copy is complete, also if stdout is closed.
         let _ = writeln!(std::io::stdout(), "{items} items copied to {}", self.to.display());
         Ok(())
     }
+}
+
+/// A folder in the working directory may be left from a trial, while the registry that the user means is elsewhere.
+fn default_folder() -> Result<&'static Path, Failure> {
+    let folder = REGISTRAR_DATA.kind.default;
+    let others = [
+        declared::SCHEMA_REGISTRY_URL.name(),
+        declared::REGISTRAR_PROFILE.name(),
+        declared::REGISTRAR_TABLE.name(),
+        declared::REGISTRAR_CONFIG.name(),
+    ];
+    if let Some(name) = others.into_iter().find(|name| variable(name).is_some()) {
+        return Err(Exit::Usage.because(format!(
+            "{name} is set, so {folder} may not be the registry that you mean; name the folder with --data, or copy a registry behind \
+             a URL with `registrar export`"
+        )));
+    }
+    note(&format!("copying the folder {folder}"));
+    Ok(Path::new(folder))
 }

@@ -2,6 +2,7 @@
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;
+use crate::flags::AliasFlag;
 use crate::flags::KeyDeletion;
 use crate::flags::values::{name, text_file, without_nulls};
 use crate::help::online;
@@ -77,6 +78,8 @@ enum DeksCommand {
         version: Option<u32>,
         #[command(flatten)]
         deletion: KeyDeletion,
+        #[command(flatten)]
+        alias: AliasFlag,
     },
     /// Restore a soft-deleted DEK, or one of its versions
     #[command(after_help = online(&["registrar deks undelete orders orders-value"]))]
@@ -112,7 +115,8 @@ impl Deks {
                 let call = dek.narrowed(keys::dek_versions(&dek.kek, &dek.subject)).flag("deleted", deleted);
                 return output.list(client.list(call).await?);
             }
-            DeksCommand::Delete { dek, version, deletion } => {
+            DeksCommand::Delete { dek, version, deletion, alias } => {
+                alias.check_for_deks(&client, &dek.subject).await?;
                 return deletion
                     .send(&client, dek.narrowed(keys::delete_dek(&dek.kek, &dek.subject, version)), output)
                     .await;

@@ -2,6 +2,7 @@
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
+use crate::flags::AliasFlag;
 use crate::help::online;
 use crate::output::{note, plain};
 use crate::sources::{SubjectName, VersionName};
@@ -29,12 +30,15 @@ pub(crate) struct Delete {
     #[arg(long, short)]
     yes: bool,
     #[command(flatten)]
+    alias: AliasFlag,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Delete {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let (client, subject) = (self.server.open().await?.uncounted(), &self.subject);
+        self.alias.check(&client, subject).await?;
         if let Some(count) = self.keep_last {
             return self.prune(&client, count.get()).await;
         }

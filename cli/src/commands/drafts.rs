@@ -2,6 +2,7 @@
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
+use crate::flags::AliasFlag;
 use crate::flags::SchemaFile;
 use crate::help::online;
 use crate::output::{Output, lines, note};
@@ -61,7 +62,12 @@ enum DraftsCommand {
     /// Delete a draft
     #[command(after_help = online(&["registrar drafts discard orders-value 1"]))]
     #[command(visible_alias = "delete")]
-    Discard(DraftName),
+    Discard {
+        #[command(flatten)]
+        name: DraftName,
+        #[command(flatten)]
+        alias: AliasFlag,
+    },
 }
 
 #[derive(Debug, Args)]
@@ -116,7 +122,8 @@ impl Drafts {
                 version.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
                 output.members(&version)
             }
-            DraftsCommand::Discard(DraftName { subject, draft }) => {
+            DraftsCommand::Discard { name: DraftName { subject, draft }, alias } => {
+                alias.check(&client, &subject).await?;
                 client.extension(drafts::discard(&subject, draft)).await?;
                 output.show(&json!({"subject": subject, "draft": draft}), &format!("discarded: draft {draft}"))
             }

@@ -6,7 +6,7 @@ use crate::flags::WorkerFlags;
 use crate::help::online;
 use crate::output::{Output, listed, note, table};
 use clap::{ArgGroup, Args};
-use registrar_model::{ContextName, NamePattern, SubjectGlob};
+use registrar_model::{ContextName, NamePattern, SchemaId, SubjectGlob};
 use registrar_server::Signals;
 use registrar_transfer::{Comparison, ImportOptions, Mapping, Origin, Outcome, PlanSummary, Source};
 use serde_json::json;
@@ -18,7 +18,7 @@ const PREFIX: &str = "SOURCE_";
 const DEFAULT_STATE: &str = "registrar-import.json";
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar import --from https://old.example.com --url http://localhost:8081 --dry-run", "registrar import --from-bundle backup.jsonl --complete", "registrar import --from-bundle backup.jsonl --only 'orders-*'"]))]
+#[command(after_help = online(&["registrar import --from https://old.example.com --url http://localhost:8081 --dry-run", "registrar import --from-bundle backup.jsonl --complete --first-id 100000", "registrar import --from-bundle backup.jsonl --only 'orders-*'"]))]
 pub(crate) struct Import {
     /// Check for conflicts and print the plan, but write nothing
     #[arg(long)]
@@ -29,6 +29,9 @@ pub(crate) struct Import {
     /// Permanently delete what a watch with this state file has copied and the source lacks, without a sign that it was deleted there
     #[arg(long, conflicts_with_all = ["abandon", "only", "complete", "from_topic_dump", "from_bundle", "from_folder"])]
     delete_missing: bool,
+    /// Give no new schema a lower id, in any context; for a restore, it must be above all ids that were ever assigned
+    #[arg(long, value_name = "ID", value_parser = super::restore::first_id, conflicts_with_all = ["abandon", "watch", "from_glue"])]
+    first_id: Option<SchemaId>,
     /// The file that keeps the old modes until the import has ended
     #[arg(long, value_name = "FILE", default_value = DEFAULT_STATE)]
     state: PathBuf,
@@ -136,6 +139,7 @@ impl Import {
             dry_run,
             watch: None,
             delete_missing: false,
+            first_id: None,
             state: DEFAULT_STATE.into(),
             abandon: false,
             workers,
@@ -158,6 +162,8 @@ impl Import {
             mapping,
             only,
             complete,
+            is_of_export: self.source.from_bundle.is_some() || self.source.from_folder.is_some(),
+            first_id: self.first_id.map(SchemaId::get),
             note,
         };
         let import = registrar_transfer::Import::open(self.workers.open(&self.target.destination()?).await?, options)?;

@@ -2,7 +2,7 @@
 
 use crate::failure::{Exit, Failure};
 use crate::help::offline;
-use crate::output::Output;
+use crate::output::{Output, note};
 use crate::repair_report;
 use clap::{ArgGroup, Args};
 use registrar_model::SchemaId;
@@ -43,7 +43,7 @@ pub(crate) struct Restore {
     output: Output,
 }
 
-fn first_id(text: &str) -> Result<SchemaId, &'static str> {
+pub(super) fn first_id(text: &str) -> Result<SchemaId, &'static str> {
     text.parse()
         .ok()
         .and_then(SchemaId::new)
@@ -68,7 +68,11 @@ impl Restore {
         let next_ids = self.first_id.map_or(NextIds::After(old), NextIds::From);
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();
         let restore = registrar_server::Restore { backup: self.backup.clone(), place, next_ids, keys };
-        let Restored { first_id, repair, paused, needs_key } = Box::pin(restore.run()).await?;
+        let Restored { first_id, repair, paused, needs_key, warnings } =
+            Box::pin(restore.run()).await.map_err(|error| format!("{name} is not restored: {error}"))?;
+        for warning in &warnings {
+            note(&format!("warning: {warning}"));
+        }
 
         let mut steps = self.steps_by_hand(&paused);
         if needs_key {
@@ -82,7 +86,7 @@ impl Restore {
         });
         lines.push("What is left for you:".to_owned());
         lines.extend(steps.iter().map(|step| format!("- {step}")));
-        let result = json!({ "firstId": first_id.map(SchemaId::get), "repair": repair_report::json(&repair), "pausedExporters": paused, "steps": steps });
+        let result = json!({ "firstId": first_id.map(SchemaId::get), "repair": repair_report::json(&repair), "pausedExporters": paused, "steps": steps, "warnings": warnings });
         self.output.print(&result, &lines.join("\n"))?;
         if repair.remaining.is_empty() {
             Ok(())
@@ -102,6 +106,13 @@ impl Restore {
                 format!("Once this registry replaces the old one, run `registrar exporters resume {name}`.")
             }),
         );
+        if let Some(id) = self.first_id
+            && self.table.is_some()
+        {
+            steps.push(format!(
+                "A writer whose id range ends below {id} now refuses new schemas. Give it a range that has higher ids."
+            ));
+        }
         steps.extend(self.table.iter().map(|table| {
             format!("Deploy with ExistingTable={table}. `infra/restore.py protect {table}` turns its backups and expiry on, if they are off.")
         }));

@@ -2,6 +2,7 @@
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
+use crate::flags::AliasFlag;
 use crate::help::online;
 use crate::sources::{SubjectName, VersionName};
 use clap::Args;
@@ -19,6 +20,8 @@ pub(crate) struct State {
     #[arg(long, value_name = "STATE", ignore_case = true, value_parser = ["enabled", "deprecated", "disabled"])]
     set: Option<String>,
     #[command(flatten)]
+    alias: AliasFlag,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
@@ -30,7 +33,9 @@ impl State {
             return Err(Exit::Usage.because("--set needs --version, or SUBJECT@VERSION"));
         }
         let version = version.unwrap_or_default();
-
+        if self.set.as_ref().is_some_and(|state| state.eq_ignore_ascii_case("disabled")) {
+            self.alias.check(&client, &subject).await?;
+        }
         let call = match self.set {
             Some(state) => calls::set_state(&subject, version, &state.to_uppercase()),
             None => calls::state(&subject, version),

@@ -1,5 +1,6 @@
 //! Groups of flags that several commands share.
 
+mod alias;
 mod deletion;
 mod schema_file;
 mod scope;
@@ -7,6 +8,7 @@ mod submission;
 pub(crate) mod values;
 mod workers;
 
+pub(crate) use alias::AliasFlag;
 pub(crate) use deletion::KeyDeletion;
 pub(crate) use schema_file::SchemaFile;
 pub(crate) use scope::{ScopeFlags, level_parser};

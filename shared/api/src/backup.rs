@@ -24,6 +24,22 @@ pub struct Inventory {
     pub hidden_subjects: u64,
     /// The number of DEKs that the caller may not read.
     pub hidden_deks: u64,
+    /// The id from which new schemas are numbered since a restore. At most one page has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_id: Option<u32>,
+}
+
+/// The most contexts in one [`ReservedIds`].
+pub const MAX_RESERVED_CONTEXTS: usize = 100;
+
+/// The ids that a restore keeps from new schemas.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+pub struct ReservedIds {
+    /// The lowest id that a new schema may get, in any context.
+    pub first_id: Option<u32>,
+    /// The last id that each context has given out.
+    pub highest_ids: BTreeMap<String, u32>,
 }
 
 /// When and by whom a version was written. Times are milliseconds since 1970.

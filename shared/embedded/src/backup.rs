@@ -1,7 +1,7 @@
 //! A consistent copy of a folder, also while a server writes to it.
 
-use crate::data_dir::{DataDir, Format};
-use crate::{OpenError, private, readers, sql};
+use crate::data_dir::{DataDir, FORMAT, Format, LOCK, create_durably};
+use crate::{Folder, Marker, OpenError, private, readers, sql};
 use rusqlite::Connection;
 use rusqlite::backup::{Backup, StepResult};
 use std::error::Error;
@@ -14,32 +14,100 @@ use std::path::Path;
 /// # Errors
 /// One line that says what is wrong and where. A copy that did not end has no format file, so no server opens it.
 pub fn backup(from: &Path, to: &Path) -> Result<u64, OpenError> {
-    let source = DataDir::visit(from)?;
-    if source.format()? == Format::First {
-        return Err(OpenError::unusable(from, "has the format of registrar 0.1.0; stop its server and copy its files"));
-    }
-    let file = source.database();
-    let db = readers::open(&source.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
-    if fs::read_dir(to).is_ok_and(|mut files| files.next().is_some()) {
-        return Err(OpenError::unusable(to, "is not empty; a backup needs a new folder"));
-    }
+    let source = visit(from)?;
+    source.check_whole()?;
+    let db = reader(&source)?;
+    refuse_files(to, "a backup")?;
     let target = DataDir::claim(to)?;
-    let copied = copy(&db, &target.database());
-    let items = copied.map_err(|error| OpenError::unusable(to, &format!("the backup failed: {error}")))?;
-    let marker = backup_marker(to);
-    private::file()
-        .create(true)
-        .truncate(true)
-        .open(&marker)
-        .map_err(|error| OpenError::io(&marker, "mark the backup", error))?;
+    Marker::Backup.put(to)?;
+    fill(&target, &db)
+}
+
+/// The copy that a restore prepares. Nothing else opens its folder while that has [`Marker::Restoring`].
+#[derive(Debug)]
+pub struct RestoreCopy {
+    /// The open table.
+    pub folder: Folder,
+    /// Whether the copy ends where the log of its source is damaged.
+    pub is_cut_short: bool,
+}
+
+impl RestoreCopy {
+    /// Copies the data in `from` to a new or empty folder, or over what an unfinished restore has left. A damaged log is refused
+    /// unless the caller `accepts_damage`.
+    pub fn make(from: &Path, to: &Path, accepts_damage: bool) -> Result<Self, OpenError> {
+        let source = visit(from)?;
+        if !accepts_damage {
+            source.check_log()?;
+        }
+        source.check_database()?;
+        let is_cut_short = source.damage_of_log()?.is_some();
+        let db = reader(&source)?;
+        if !Marker::Restoring.is_in(to) {
+            refuse_files(to, "a restore")?;
+            create_durably(&std::path::absolute(to).map_err(|error| OpenError::io(to, "find the folder", error))?)?;
+            private::close_if_empty(to);
+            Marker::Restoring.put(to)?;
+        }
+        let target = DataDir::claim(to)?;
+        clear(&target)?;
+        fill(&target, &db)?;
+        Ok(Self { folder: Folder::over(target)?, is_cut_short })
+    }
+
+    /// Removes a copy that was refused. It must be closed.
+    pub fn discard(folder: &Path) -> Result<(), OpenError> {
+        let dir = DataDir::claim(folder)?;
+        clear(&dir)?;
+        fs::remove_file(folder.join(LOCK)).map_err(|error| OpenError::io(folder, "empty the folder", error))?;
+        Marker::Restoring.remove(folder)
+    }
+}
+
+/// Removes the files that an unfinished restore has made, and no other.
+fn clear(dir: &DataDir) -> Result<(), OpenError> {
+    if !Marker::Restoring.is_in(dir.path()) {
+        return Err(OpenError::unusable(dir.path(), "has been restored by another process meanwhile"));
+    }
+    let of_database = ["db-wal", "db-shm", "db-journal", "db"].map(|ending| dir.database().with_extension(ending));
+    for file in [dir.path().join(FORMAT)].into_iter().chain(of_database).filter(|file| file.exists()) {
+        fs::remove_file(&file).map_err(|error| OpenError::io(&file, "remove the file", error))?;
+    }
+    Marker::New.remove(dir.path())
+}
+
+fn visit(folder: &Path) -> Result<DataDir, OpenError> {
+    let source = DataDir::visit(folder)?;
+    if source.format()? == Format::First {
+        return Err(OpenError::unusable(
+            folder,
+            "has the format of registrar 0.1.0; stop its server and copy its files",
+        ));
+    }
+    Ok(source)
+}
+
+fn reader(source: &DataDir) -> Result<Connection, OpenError> {
+    let file = source.database();
+    readers::open(&source.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))
+}
+
+fn refuse_files(folder: &Path, work: &str) -> Result<(), OpenError> {
+    if fs::read_dir(folder).is_ok_and(|mut files| files.next().is_some()) {
+        return Err(OpenError::unusable(folder, &format!("is not empty; {work} needs a new folder")));
+    }
+    Ok(())
+}
+
+fn fill(target: &DataDir, source: &Connection) -> Result<u64, OpenError> {
+    let copied = copy(source, &target.database());
+    let items = copied.map_err(|error| OpenError::unusable(target.path(), &format!("the backup failed: {error}")))?;
+    if items == 0 {
+        Marker::New.put(target.path())?;
+    }
     target.sync()?;
     target.write_format()?;
     Ok(items)
-}
-
-/// The empty file that a backup has until it is restored or served.
-pub fn backup_marker(folder: &Path) -> std::path::PathBuf {
-    folder.join("backup")
 }
 
 fn copy(source: &Connection, file: &Path) -> Result<u64, Box<dyn Error>> {

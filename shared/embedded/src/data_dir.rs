@@ -6,16 +6,18 @@
 //! DIR/items.db       the database, with SQLite's -wal and -shm files beside it
 //! DIR/registrar.db   the database of format 1, if the folder was made by registrar 0.1.0
 //! ```
+//!
+//! Each [`Marker`] is one more file.
 
-use std::fs::{self, File, OpenOptions, TryLockError};
+use std::fs::{self, File, TryLockError};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use crate::error::OpenError;
-use crate::private;
+use crate::{Marker, private};
 
-const LOCK: &str = "lock";
-const FORMAT: &str = "format";
+pub(crate) const LOCK: &str = "lock";
+pub(crate) const FORMAT: &str = "format";
 const NEW_FORMAT: &str = "format.new";
 const DATABASE: &str = "items.db";
 const FIRST_DATABASE: &str = "registrar.db";
@@ -79,20 +81,25 @@ impl DataDir {
         Ok(Self { dir, read_only: true, _lock: lock })
     }
 
-    /// An existing folder, to read it beside a process that may write to it.
-    pub(crate) fn visit(dir: &Path) -> Result<Self, OpenError> {
+    /// An existing folder that no process writes to, of which no byte is changed.
+    pub(crate) fn inspect(dir: &Path) -> Result<Self, OpenError> {
         let dir = std::path::absolute(dir).map_err(|e| OpenError::io(dir, "find the folder", e))?;
-        if !has_database(&dir)? {
+        if !has_database(&dir)? && !is_data_folder(&dir) && !Marker::Restoring.is_in(&dir) {
             return Err(OpenError::unusable(&dir, "holds no data of registrar"));
         }
-        if OpenOptions::new().write(true).open(dir.join(LOCK)).is_err_and(|e| forbids_writing(&e)) {
-            match Self::claim_to_read(dir.clone()) {
-                // Another user's server runs, so the files of its log are there.
-                Err(error) if error.is_in_use() => {}
-                claimed => return claimed,
+        Self::claim_to_read(dir)
+    }
+
+    /// An existing folder, to read it beside a process that may write to it.
+    pub(crate) fn visit(dir: &Path) -> Result<Self, OpenError> {
+        match Self::inspect(dir) {
+            // A server runs, so the files of its log are there.
+            Err(error) if error.is_in_use() => {
+                let dir = std::path::absolute(dir).map_err(|e| OpenError::io(dir, "find the folder", e))?;
+                Ok(Self { dir, read_only: false, _lock: None })
             }
+            inspected => inspected,
         }
-        Ok(Self { dir, read_only: false, _lock: None })
     }
 
     pub(crate) const fn is_read_only(&self) -> bool {
@@ -106,6 +113,11 @@ impl DataDir {
     /// The file of the database.
     pub(crate) fn database(&self) -> PathBuf {
         self.dir.join(DATABASE)
+    }
+
+    /// The write-ahead log of the database.
+    pub(crate) fn log(&self) -> PathBuf {
+        self.database().with_extension("db-wal")
     }
 
     /// The file of the database of format 1.
@@ -129,6 +141,7 @@ impl DataDir {
 
     /// The format of the folder. A new folder gets the current one.
     pub(crate) fn format(&self) -> Result<Format, OpenError> {
+        self.check_finished()?;
         let file = self.dir.join(FORMAT);
         let format = match fs::read_to_string(&file) {
             Ok(text) => check_format_text(&file, &self.dir, &text)?,
@@ -138,7 +151,11 @@ impl DataDir {
             }
             // The file of another program, or a backup that did not end.
             Err(_) if has_database(&self.dir)? => return Err(OpenError::no_format(&self.dir)),
-            Err(_) => return self.write_format().map(|()| Format::Current),
+            Err(_) if self.log().exists() => return Err(self.no_database()),
+            Err(_) => {
+                Marker::New.put(&self.dir)?;
+                return self.write_format().map(|()| Format::Current);
+            }
         };
         // An empty table in its place would give out every id again.
         if format == Format::Current && !self.database().exists() && self.first_database().exists() {
@@ -181,7 +198,7 @@ fn check_format_text(file: &Path, dir: &Path, text: &str) -> Result<Format, Open
 }
 
 /// Creates `dir` and its missing parents, and syncs them so that they survive a power failure.
-fn create_durably(dir: &Path) -> Result<(), OpenError> {
+pub(crate) fn create_durably(dir: &Path) -> Result<(), OpenError> {
     match fs::metadata(dir) {
         Ok(found) if found.is_dir() => return Ok(()),
         Ok(_) => return Err(OpenError::not_a_folder(dir)),
@@ -210,12 +227,12 @@ fn forbids_writing(error: &io::Error) -> bool {
 }
 
 #[cfg(unix)]
-fn sync_folder(dir: &Path) -> io::Result<()> {
+pub(crate) fn sync_folder(dir: &Path) -> io::Result<()> {
     File::open(dir)?.sync_all()
 }
 
 /// Other systems cannot open a folder as a file, so its entries are left to the file system.
 #[cfg(not(unix))]
-fn sync_folder(_: &Path) -> io::Result<()> {
+pub(crate) fn sync_folder(_: &Path) -> io::Result<()> {
     Ok(())
 }

@@ -5,19 +5,22 @@ use crate::fairness::charged;
 use crate::group::Decided;
 use crate::readers::Readers;
 use crate::writer::{self, Plan, Writer};
-use crate::{OpenError, disk, private, sql, takeover};
+use crate::{Marker, OpenError, disk, private, sql, takeover};
 use registrar_store::StoreError;
 use registrar_store::table::{
     Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Scanned, Table, Transaction, Write, limits,
 };
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::Semaphore;
 
 /// This much of a range is read on the thread of the request: a few hundred keys, in less than a millisecond.
 const SHORT_RANGE_BYTES: usize = 16 << 10;
 /// How many longer ranges are read at a time, on other threads.
 const LONG_RANGES: usize = 2;
+const IS_BACKUP: &str =
+    "the data folder is read-only, because it is a backup; `registrar restore` makes a registry of it";
 
 /// The table in a data folder. Calls need a tokio runtime.
 ///
@@ -28,7 +31,9 @@ pub struct Folder {
     long_ranges: Arc<Semaphore>,
     /// `None` if the folder is read-only.
     writer: Option<Writer>,
-    _dir: DataDir,
+    /// Whether the folder still has [`Marker::New`].
+    is_new: AtomicBool,
+    dir: DataDir,
 }
 
 impl Folder {
@@ -37,16 +42,35 @@ impl Folder {
     ///
     /// # Errors
     /// One line that says what is wrong and where: the folder cannot be used, another process holds it, its format is newer
-    /// than this program, or its file is not a database.
+    /// than this program, its file is not a database, or it has lost acknowledged writes.
     pub fn open(dir: &Path) -> Result<Self, OpenError> {
         let dir = DataDir::claim(dir)?;
         if dir.format()? == Format::First {
             takeover::take_over(&dir)?;
         }
+        dir.check_whole()?;
+        Self::over(dir)
+    }
+
+    /// Opens an existing table without changing a byte of its folder. Every write is refused.
+    pub fn open_to_read(dir: &Path) -> Result<Self, OpenError> {
+        let dir = DataDir::inspect(dir)?;
+        if dir.format()? == Format::First {
+            return Err(OpenError::unusable(
+                dir.path(),
+                "has the format of registrar 0.1.0; run `registrar upgrade` first",
+            ));
+        }
+        dir.check_whole()?;
+        Self::over(dir)
+    }
+
+    pub(crate) fn over(dir: DataDir) -> Result<Self, OpenError> {
+        let is_new = AtomicBool::new(Marker::New.is_in(dir.path()));
         let file = dir.database();
         let writer = (!dir.is_read_only()).then(|| start_writer(&dir)).transpose()?;
         let readers = Readers::open(dir.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
-        Ok(Self { readers: Arc::new(readers), long_ranges: Arc::new(Semaphore::new(LONG_RANGES)), writer, _dir: dir })
+        Ok(Self { readers: Arc::new(readers), long_ranges: Arc::new(Semaphore::new(LONG_RANGES)), writer, is_new, dir })
     }
 
     /// Whether every write is refused, because the folder may only be read.
@@ -60,7 +84,23 @@ impl Folder {
     }
 
     async fn decide(&self, plan: Plan) -> Decided {
-        self.writer.as_ref().ok_or_else(|| StoreError::Disk(disk::READ_ONLY.to_owned()))?.decide(plan).await
+        let Some(writer) = &self.writer else {
+            let why = if Marker::Backup.is_in(self.dir.path()) { IS_BACKUP } else { disk::READ_ONLY };
+            return Err(StoreError::Disk(why.to_owned()));
+        };
+        let verdict = writer.decide(plan).await?;
+        if self.is_new.load(Ordering::Acquire) {
+            self.end_being_new().map_err(|error| StoreError::Disk(error.to_string()))?;
+        }
+        Ok(verdict)
+    }
+
+    fn end_being_new(&self) -> Result<(), OpenError> {
+        if self.dir.has_items()? {
+            Marker::New.remove(self.dir.path())?;
+            self.is_new.store(false, Ordering::Release);
+        }
+        Ok(())
     }
 
     async fn page(&self, range: &Range) -> Result<Page, Fault> {

@@ -9,12 +9,15 @@
 mod backup;
 mod cache;
 mod cached;
+mod damage;
 mod data_dir;
 mod disk;
 mod error;
 mod fairness;
 mod folder;
 mod group;
+mod log;
+mod marker;
 mod memory;
 mod other_writers;
 mod private;
@@ -23,12 +26,13 @@ mod sql;
 mod takeover;
 mod writer;
 
-pub use backup::{backup, backup_marker};
+pub use backup::{RestoreCopy, backup};
 pub use cache::{CacheRule, ItemCache};
 pub use cached::Cached;
 pub use data_dir::{FORMAT_NUMBER, is_data_folder};
 pub use error::OpenError;
 pub use folder::Folder;
+pub use marker::Marker;
 pub use memory::Memory;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -41,6 +41,9 @@ pub(crate) fn take_over(dir: &DataDir) -> Result<(), OpenError> {
             &format!("cannot be taken over, and is still a folder of registrar 0.1.0: {error}"),
         )
     })?;
+    if items == 0 {
+        crate::Marker::New.put(dir.path())?;
+    }
     dir.write_format()?;
     tracing::info!(items, "taken over; registrar.db is no longer used");
     Ok(())
@@ -69,7 +72,7 @@ fn make_database(dir: &DataDir, copy: &Path) -> Step<u64> {
     File::open(copy)?.sync_all()?;
     tracing::trace!(step = "copy synced");
     // After a way back to 0.1.0 the log of an earlier database may be there, and `SQLite` would apply it to this one.
-    remove(&dir.database().with_extension("db-wal"))?;
+    remove(&dir.log())?;
     fs::rename(copy, dir.database())?;
     tracing::trace!(step = "copy renamed");
     dir.sync()?;

@@ -34,7 +34,7 @@ pub use answer::Answer;
 pub use event::Error;
 pub use fronts::Front;
 pub use registrar_http::set_commit;
-pub use run::{InitError, run, run_pages};
+pub use run::{InitError, keyring, run, run_pages};
 pub use worker::{Worker, call_event_bridge};
 
 use event::{Event, EventSource};

@@ -21,7 +21,7 @@ use registrar_identity::Issuers;
 use registrar_registry::Registry;
 use registrar_settings::{declared, unknown_variables};
 use registrar_store::table::{Observed, counted};
-use registrar_store::{Layout, Runtime, Store, StoreError};
+use registrar_store::{Keyring, Layout, Runtime, Store, StoreError};
 use serde_json::Value;
 use std::fmt;
 use std::future::ready;
@@ -183,6 +183,11 @@ async fn data_keys(store: &Store, lookup: &impl Fn(&str) -> Option<String>) -> R
     let value = lookup(keys::VARIABLE);
     let read = keys::read(value.as_deref(), kms, || store.retry_budget()).await;
     read.map_err(|why| InitError(format!("{}: {why}", keys::VARIABLE)))
+}
+
+/// Decrypts the data keys of a stack, for a command that works on its table. `lookup` has the variables of a function.
+pub async fn keyring(store: &Store, lookup: &impl Fn(&str) -> Option<String>) -> Result<Keyring, InitError> {
+    Ok(data_keys(store, lookup).await?.keyring)
 }
 
 /// Reads the KMS keys for shared KEKs, without a call of KMS.

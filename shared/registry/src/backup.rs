@@ -1,8 +1,8 @@
 //! What a complete export reads and a restore writes, beyond the ordinary operations.
 
-use crate::{Registry, RegistryError};
+use crate::{Denied, Registry, RegistryError};
 use registrar_access::{Action, Resource};
-use registrar_model::{ChangeKind, Guid, Subject};
+use registrar_model::{ChangeKind, ContextName, Guid, SchemaId, Subject};
 use registrar_store::table::Address;
 use registrar_store::{Effect, InventoryItem, KeyItem, Plan, PlanName};
 use std::collections::HashSet;
@@ -90,6 +90,34 @@ impl Registry {
             }
         }
         Ok(page)
+    }
+
+    /// Keeps new schemas from getting ids that another registry has given out: those below `floor` in every context, and those up
+    /// to the highest id of each listed context.
+    pub async fn reserve_ids(
+        &self,
+        floor: Option<SchemaId>,
+        highest: &[(ContextName, SchemaId)],
+    ) -> Result<(), RegistryError> {
+        self.retry("reserve ids", || async {
+            self.store.check_layout(true).await?;
+            let range = self.store.id_range();
+            if let Some(floor) = floor {
+                if floor > range.last() {
+                    return Err(Denied::IdsUsedUp(Subject::parse(""), range).into());
+                }
+                self.store.raise_floor(floor).await?;
+            }
+            for (context, id) in highest {
+                self.store.raise_counter(context, *id).await?;
+            }
+            let mut detail: Vec<_> =
+                highest.iter().map(|(context, id)| format!("up to {id} in {}", context.as_str())).collect();
+            detail.extend(floor.map(|floor| format!("below {floor} in every context")));
+            let effect = Effect::new(&Subject::parse(""), ChangeKind::IdsReserved).detailed(detail.join(", "));
+            self.commit_change(Plan::new(PlanName::SetKey), vec![effect]).await
+        })
+        .await
     }
 
     fn sees_scope(&self, scope: &Subject) -> bool {

@@ -1,10 +1,11 @@
 //! The start over DynamoDB: credentials, certificates, and the creation of the table.
 
 use crate::trace::traced;
-use aws_config::{BehaviorVersion, Region};
+use aws_config::{BehaviorVersion, Region, SdkConfig};
 use aws_credential_types::provider::ProvideCredentials;
 use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, default_region, is_missing_table};
-use registrar_store::{Deadline, Runtime, Store, StoreError, TimeLimit};
+use registrar_settings::declared;
+use registrar_store::{Deadline, Keyring, Runtime, Store, StoreError, TimeLimit};
 use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +14,11 @@ use std::time::Duration;
 const ROUND: Duration = Duration::from_secs(15);
 
 /// Returns a client with credentials, region and endpoint from the sources that the AWS command line uses. An error is one line.
-pub(crate) async fn connect(table: &str, endpoint: Option<String>, region: Option<String>) -> Result<DynamoDb, String> {
+pub(crate) async fn connect(
+    table: &str,
+    endpoint: Option<String>,
+    region: Option<String>,
+) -> Result<(DynamoDb, SdkConfig), String> {
     let http_client = CaCertificates::from_environment(|name| std::env::var(name).ok())?.client();
     let load = |region: Option<String>| {
         let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(http_client.clone());
@@ -36,7 +41,25 @@ pub(crate) async fn connect(table: &str, endpoint: Option<String>, region: Optio
     let endpoint = AwsEndpoint::from_sdk("dynamodb", &config).unless(endpoint);
     let connection =
         Connection { table: table.to_owned(), endpoint, region, credentials, http_client: Some(http_client) };
-    Ok(DynamoDb::connect(connection, &Runtime::system()))
+    Ok((DynamoDb::connect(connection, &Runtime::system()), config))
+}
+
+/// Decrypts `REGISTRAR_KMS_DATA_KEYS` as a function does, but with the credentials and the region of the table.
+pub(crate) async fn data_keys(config: &SdkConfig, store: &Store) -> Result<Keyring, String> {
+    let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
+    if variable(declared::REGISTRAR_KMS_DATA_KEYS.name()).is_none() {
+        return Ok(Keyring::default());
+    }
+    let source = config.credentials_provider().ok_or("no AWS credentials for KMS")?;
+    let credentials = source.provide_credentials().await.map_err(|error| no_credentials(&error))?;
+    let lookup = |name: &str| match name {
+        "AWS_ACCESS_KEY_ID" => Some(credentials.access_key_id().to_owned()),
+        "AWS_SECRET_ACCESS_KEY" => Some(credentials.secret_access_key().to_owned()),
+        "AWS_SESSION_TOKEN" => credentials.session_token().map(str::to_owned),
+        "AWS_REGION" => config.region().map(ToString::to_string),
+        _ => variable(name),
+    };
+    registrar_lambda::keyring(store, &lookup).await.map_err(|error| error.to_string())
 }
 
 fn no_credentials(error: &dyn Error) -> String {

@@ -2,11 +2,11 @@
 
 use crate::trace::traced;
 use crate::{dynamodb, upgrade};
-use registrar_embedded::{Cached, Folder, ItemCache, Memory};
+use registrar_embedded::{Cached, Folder, ItemCache, Marker, Memory};
 use registrar_http::ServerSettings;
 use registrar_settings::{Declared, Origin, Values, declared};
 use registrar_store::table::{Table, counted};
-use registrar_store::{Keyring, Runtime, Store};
+use registrar_store::{Keyring, Runtime, Store, StoreError};
 use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -36,6 +36,14 @@ pub struct Opened {
     /// The data.
     pub store: Store,
     pub(crate) is_read_only: bool,
+}
+
+impl Opened {
+    /// The same data with the keys of a key file, if it has any. They replace those that KMS has decrypted.
+    #[must_use]
+    pub fn with_keys(self, keys: Keyring) -> Self {
+        if keys.is_empty() { self } else { Self { store: self.store.with_keys(keys), ..self } }
+    }
 }
 
 impl fmt::Display for DataPlace {
@@ -96,13 +104,20 @@ impl DataPlace {
     /// As [`DataPlace::open`]. A folder also gets the counts and search hints that it lacks, which needs the keys of its contents.
     pub(crate) async fn open_to_serve(&self, settings: &ServerSettings, keys: Keyring) -> Result<Opened, String> {
         let cache_bytes = settings.http.values.get(&declared::REGISTRAR_CACHE_BYTES);
-        let opened = self.open(cache_bytes, settings.http.replica).await?;
-        let store = opened.store.with_keys(keys);
+        let range = settings.http.values.origin(&declared::REGISTRAR_ID_RANGE).map(|_| settings.registry.id_range);
+        if range.is_none() && matches!(self, Self::Folder(folder) if Marker::Backup.is_in(folder)) {
+            tracing::warn!(
+                "this folder is a backup, so it is served read-only; `registrar restore` makes a registry of it"
+            );
+            let opened = self.connect_to_read(cache_bytes).await?.with_keys(keys);
+            opened.store.check_layout(false).await.map_err(|error| format!("{self}: {error}"))?;
+            return Ok(opened);
+        }
+        let opened = self.open(cache_bytes, settings.http.replica).await?.with_keys(keys);
+        let store = opened.store;
         if let Self::Folder(folder) = self
             && !opened.is_read_only
         {
-            let range = &declared::REGISTRAR_ID_RANGE;
-            let range = settings.http.values.origin(range).map(|_| settings.registry.id_range);
             crate::restore::before_serving(folder, &store, range).await.map_err(|why| format!("{self}: {why}"))?;
         }
         if matches!(self, Self::Folder(_))
@@ -115,7 +130,14 @@ impl DataPlace {
         Ok(Opened { store, ..opened })
     }
 
-    /// The same, whatever the layout of the data.
+    /// As [`DataPlace::connect`], but no byte of a folder changes.
+    pub async fn connect_to_read(&self, cache_bytes: usize) -> Result<Opened, String> {
+        let Self::Folder(folder) = self else { return self.connect(cache_bytes).await };
+        let folder = Folder::open_to_read(folder).map_err(|error| error.to_string())?;
+        Ok(Opened { store: store_over(cached(Arc::new(folder), cache_bytes)), is_read_only: true })
+    }
+
+    /// Opens the data, whatever the layout of the data.
     pub async fn connect(&self, cache_bytes: usize) -> Result<Opened, String> {
         let (table, is_read_only): (Arc<dyn Table>, bool) = match self {
             Self::Folder(folder) => {
@@ -125,14 +147,30 @@ impl DataPlace {
             }
             Self::Memory => (cached(Arc::new(Memory::new().map_err(|error| error.to_string())?), cache_bytes), false),
             Self::Table { name, endpoint, region, create } => {
-                let table = dynamodb::connect(name, endpoint.clone(), region.clone()).await?;
+                let (table, config) = dynamodb::connect(name, endpoint.clone(), region.clone()).await?;
                 if *create {
                     dynamodb::create_if_missing(&table).await.map_err(|error| format!("{self}: {error}"))?;
                 }
-                (Arc::new(table), false)
+                let store = store_over(Arc::new(table));
+                let keys = dynamodb::data_keys(&config, &store).await?;
+                return Ok(Opened { store: store.with_keys(keys), is_read_only: false });
             }
         };
-        Ok(Opened { store: Store::new(counted(traced(table)), Runtime::system()), is_read_only })
+        Ok(Opened { store: store_over(table), is_read_only })
+    }
+}
+
+pub(crate) fn store_over(table: Arc<dyn Table>) -> Store {
+    Store::new(counted(traced(table)), Runtime::system())
+}
+
+/// Words a failure for a command that works on the data itself.
+pub fn with_remedy(error: &StoreError) -> String {
+    match error {
+        StoreError::Locked(_) => {
+            format!("{error}; name the keys with --key-file, or those of a stack in REGISTRAR_KMS_DATA_KEYS")
+        }
+        _ => error.to_string(),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::place::DataPlace;
 use registrar_formats::search::hint_of;
-use registrar_registry::{Registry, RegistryError, Settings};
+use registrar_registry::{Registry, Settings};
 use registrar_store::{INTENT_LIFETIME, LAYOUT, Layout, Store, StoreError};
 
 /// After a stop, at most this many items are looked at again.
@@ -63,10 +63,7 @@ async fn rebuild_folder(store: &Store, searches: bool) -> Result<(), StoreError>
 
 async fn finish_sweeps(store: &Store) -> Result<(), String> {
     let finished = Registry::new(store.clone(), Settings::default()).finish_sweeps().await;
-    finished.map_err(|error| match error {
-        RegistryError::Store(error) => format!("a permanent delete was not finished: {error}"),
-        error => format!("a permanent delete was not finished: {error:?}"),
-    })
+    finished.map_err(|error| format!("a permanent delete was not finished: {error}"))
 }
 
 /// Counts again. Counts that need a recount are the only sign of another writer, which may have left out hints, too.

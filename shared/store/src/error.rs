@@ -30,6 +30,8 @@ pub enum RefusalCause {
     Denied,
     /// The certificate of the endpoint is not accepted.
     Certificate,
+    /// A new id could be one that was given out before. The text is for the client.
+    UnsafeIds,
     /// Any other cause.
     Other,
 }
@@ -46,6 +48,7 @@ impl fmt::Display for StoreError {
         match self {
             Self::Exhausted(detail) => write!(f, "gave up on the table: {detail}"),
             Self::OutcomeUnknown(detail) => write!(f, "gave up on a commit whose outcome is unknown: {detail}"),
+            Self::Refused(RefusalCause::UnsafeIds, why) => f.write_str(why),
             Self::Refused(_, detail) => write!(f, "the table refused: {detail}"),
             Self::Broken(detail) => write!(f, "unexpected state of the table: {detail}"),
             Self::Locked(detail) => write!(f, "no key for a sensitive value: {detail}"),

@@ -8,8 +8,8 @@ use crate::table::attributes::Attributes;
 use crate::table::{Address, Item, limits};
 use crate::verify::subject_of;
 use crate::versions::key::VERSION_PREFIX;
-use crate::{DraftList, Store, StoreError, VersionRow};
-use registrar_model::Subject;
+use crate::{DraftList, Key, Store, StoreError, StoredIds, VersionRow};
+use registrar_model::{SchemaId, Subject};
 
 /// A page of DynamoDB ends earlier, at 1 MB.
 const PAGE_ITEMS: usize = 5_000;
@@ -32,6 +32,8 @@ pub enum InventoryItem {
     Version(Subject, Box<VersionRow>),
     /// The versions of a DEK of this subject.
     Dek(Subject),
+    /// The id from which new schemas are numbered since a restore.
+    Floor(SchemaId),
     /// An API key.
     Key,
     /// An audit event.
@@ -59,6 +61,9 @@ fn classify(
     item: &Item,
     with_versions: bool,
 ) -> Result<Option<InventoryItem>, StoreError> {
+    if pk == Key::Layout.address().pk {
+        return Ok(StoredIds::decode(item)?.floor.map(InventoryItem::Floor));
+    }
     if pk == KEYS_PK {
         return Ok(Some(InventoryItem::Key));
     }

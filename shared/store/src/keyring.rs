@@ -114,6 +114,11 @@ impl Keyring {
         Ok(Self(Some(Arc::new(Keys { seals, older }))))
     }
 
+    /// Whether it has no key.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_none()
+    }
+
     /// Seals a value for its place; `None` where there is no key.
     pub(crate) fn seal(&self, value: &str, slot: &Slot<'_>) -> Result<Option<Sealed>, StoreError> {
         let Some(keys) = &self.0 else { return Ok(None) };

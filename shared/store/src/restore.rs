@@ -1,51 +1,40 @@
 //! What restored data must know: where its ids go on, and that earlier cursors and cached responses are of another history.
 
-use crate::schemas::counter::{LAST, counter_at};
-use crate::table::attributes::{Attributes, text};
-use crate::table::{Change, Edit, Item, Outcome};
-use crate::{COPIES, Counter, Key, Layout, Plan, PlanName, Store, StoreError};
-use registrar_model::{ContextName, IdRange, SchemaId};
-use std::sync::PoisonError;
-
-const FLOOR: &str = "fi";
-const RANGE: &str = "ir";
-
-/// What the layout item says about new ids.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct StoredIds {
-    /// The id from which a restore goes on.
-    pub floor: Option<SchemaId>,
-    /// The range with which a folder was last served. A table has none, since each of its regions has its own.
-    pub range: Option<IdRange>,
-}
-
-impl StoredIds {
-    /// The range of a process with this setting. The floor cuts only a range that contains it; any other is another region's.
-    pub fn applied_to(self, setting: IdRange) -> IdRange {
-        let range = if setting == IdRange::ALL { self.range.unwrap_or(setting) } else { setting };
-        self.floor
-            .filter(|&floor| range.contains(floor))
-            .and_then(|floor| IdRange::new(floor, range.last()))
-            .unwrap_or(range)
-    }
-}
+use crate::layout::ids::{FLOOR, FLOOR_OF_ALL, RANGE, RESTORED_AFTER, RESTORING};
+use crate::schemas::counter::LAST;
+use crate::subjects::head::{LOST_THROUGH, REVISION};
+use crate::table::attributes::{number, text};
+use crate::table::{Change, Edit, Outcome, Test, Value};
+use crate::{COPIES, Counter, Key, Layout, Plan, PlanName, Store, StoreError, StoredIds, layout};
+use registrar_model::{ContextName, IdRange, SchemaId, Subject, Version};
 
 impl Store {
-    /// The range from which this process draws ids.
-    pub fn id_range(&self) -> IdRange {
-        self.stored_ids().applied_to(self.shared.ids)
+    /// The first write of a restore, after which no process registers a version until [`Store::end_restore`]. It stores the floors
+    /// and the checksum of `ids`, and replaces a layout item that is lost.
+    pub async fn begin_restore(&self, ids: StoredIds) -> Result<(), StoreError> {
+        let mut edits = vec![Edit::Set(RESTORING, Value::Flag(true))];
+        edits.extend(ids.floor.map(|floor| Edit::Set(FLOOR, number(floor.get()))));
+        edits.extend(ids.floor_of_all.map(|floor| Edit::Set(FLOOR_OF_ALL, number(floor.get()))));
+        edits.extend(ids.restored_after.map(|checksum| Edit::Set(RESTORED_AFTER, number(checksum))));
+        if !self.has_layout().await? {
+            let (name, value) = self.layout_of_remains().await?.unwrap_or(Layout::Current).attribute();
+            edits.push(Edit::Set(name, value));
+        }
+        self.update(Key::Layout, Change::Update(edits), None).await?;
+        self.check_layout(false).await
     }
 
-    /// What the data said about ids when this process last read the layout.
-    pub fn stored_ids(&self) -> StoredIds {
-        *self.shared.stored_ids.lock().unwrap_or_else(PoisonError::into_inner)
+    /// The last write of a restore.
+    pub async fn end_restore(&self) -> Result<(), StoreError> {
+        self.update(Key::Layout, Change::Update(vec![Edit::Remove(RESTORING)]), Some(layout::is_known())).await?;
+        self.check_layout(false).await
     }
 
-    pub(crate) fn note_ids_in(&self, layout: &Item) -> Result<(), StoreError> {
-        let item = Attributes::of(layout);
-        let floor = item.optional_number(FLOOR)?.and_then(SchemaId::new);
-        let range = item.optional_text(RANGE)?.and_then(IdRange::parse);
-        *self.shared.stored_ids.lock().unwrap_or_else(PoisonError::into_inner) = StoredIds { floor, range };
+    /// Keeps new versions of a subject above a number that is lost.
+    pub async fn retire_versions(&self, subject: &Subject, through: Version) -> Result<(), StoreError> {
+        let change = Change::Update(vec![Edit::Set(LOST_THROUGH, number(through.get())), Edit::Add(REVISION, 1)]);
+        let is_lower = Test::NotReached(LOST_THROUGH, through.get().into());
+        self.update(Key::Head(subject.clone()), change, Some(is_lower)).await?;
         Ok(())
     }
 
@@ -58,17 +47,13 @@ impl Store {
         self.check_layout(false).await
     }
 
-    /// Makes ids go on from here in every context, also in those that the data has lost. The floor never falls.
+    /// Makes ids go on from here in every context and range, also in those that the data has lost. The floor never falls.
     pub async fn raise_floor(&self, floor: SchemaId) -> Result<(), StoreError> {
-        self.raise(Key::Layout, FLOOR, floor.get().into()).await?;
+        for name in [FLOOR_OF_ALL, FLOOR] {
+            let change = Change::Update(vec![Edit::Set(name, number(floor.get()))]);
+            self.update(Key::Layout, change, Some(Test::Below(name, floor.get().into()))).await?;
+        }
         self.check_layout(false).await
-    }
-
-    /// Scans the table for the counters of all contexts and ranges.
-    pub async fn all_counters(&self) -> Result<Vec<(ContextName, Counter)>, StoreError> {
-        let mut counters = Vec::new();
-        self.scan_each(|address, item| counter_at(&address.pk, &item).map(|found| counters.extend(found))).await?;
-        Ok(counters)
     }
 
     /// Moves a counter at least as far as that of other data.

@@ -42,7 +42,8 @@ pub(crate) struct Shared {
     runtime: Runtime,
     keys: Keyring,
     pub(crate) ids: IdRange,
-    pub(crate) stored_ids: Arc<std::sync::Mutex<crate::StoredIds>>,
+    /// `None` until the layout item has been read.
+    pub(crate) stored_ids: Arc<std::sync::Mutex<Option<crate::StoredIds>>>,
     pub(crate) bodies: Arc<Bodies>,
     pub(crate) configs: Arc<Configs>,
     /// `None` if the process keeps no answers.

@@ -46,6 +46,8 @@ pub(crate) struct Inventory {
     pub(crate) settings: BTreeMap<SettingKey, Value>,
     /// The highest id that each context has given out. Its schema may be permanently deleted.
     pub(crate) highest_ids: BTreeMap<ContextName, u32>,
+    /// The floor of a restore: lower ids may have been given out in any context, also in one that is lost.
+    pub(crate) first_id: Option<u32>,
     /// The contexts for which the registry has told that id. For the others it is the highest that is shown.
     pub(crate) counted: BTreeSet<ContextName>,
     /// The subjects that the registry fails to show, each with its response.

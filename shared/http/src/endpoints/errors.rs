@@ -12,7 +12,7 @@ use crate::protocol::response_limit::not_written;
 use crate::service::route::Route;
 use registrar_api::{ErrorCode, ErrorDetail};
 use registrar_registry::{KeyRegistryError, Limit, RegistryError};
-use registrar_store::{FeedError, StoreError};
+use registrar_store::{FeedError, RefusalCause, StoreError};
 
 /// The error answer for a failure. `route` is the route of the request, if it was found.
 pub(crate) fn refusal(failure: Failure, route: Option<&Route>, legacy_conflict_code: bool) -> Refusal {
@@ -170,12 +170,12 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
             let message = if is_unknown { format!("{message}; it may have taken effect") } else { message };
             Refusal::logged(code, message, &detail)
         }
-        StoreError::Refused(..) => Refusal::logged(ErrorCode::Store, doing(), &detail),
         StoreError::Broken(_) => Refusal::internal(&detail),
         // The client gets the reason as well: the operator has to act, and the reason names the fault.
-        StoreError::Locked(why) | StoreError::Disk(why) => {
+        StoreError::Locked(why) | StoreError::Disk(why) | StoreError::Refused(RefusalCause::UnsafeIds, why) => {
             Refusal::logged(ErrorCode::Store, format!("{}: {why}", doing()), &detail)
         }
+        StoreError::Refused(..) => Refusal::logged(ErrorCode::Store, doing(), &detail),
         StoreError::TooLarge(_) => Refusal::logged(
             ErrorCode::SchemaTooLarge,
             "Register operation failed because schema is too large: it has more than 3600000 bytes after \

@@ -33,6 +33,7 @@ use futures_util::future::BoxFuture;
 use http::request::Parts;
 use http::{HeaderMap, Method, Request, Response, StatusCode};
 use http_body_util::BodyExt;
+use registrar_model::Subject;
 use registrar_registry::{LIGHT_BYTES, Registry, RegistryError};
 use registrar_store::{Deadline, TimeLimit};
 use response_cache::ResponseCache;
@@ -42,7 +43,7 @@ use std::any::Any;
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -273,7 +274,7 @@ impl HttpService {
         if let Ok(routed) = &routed {
             watch.routed(routed.route.about.id, routed.route.pattern, &routed.params);
         }
-        let sender = std::sync::OnceLock::new();
+        let sender = OnceLock::new();
         let answer = |registry, caller: Option<Caller>| {
             watch.called_by(caller.as_ref());
             if !body.is_empty() {
@@ -336,7 +337,7 @@ impl HttpService {
         let route = found
             .route(&parts.method, options.access)
             .ok_or_else(|| refuse(Failure::MethodNotAllowed).allow(allow()))?;
-        Ok(Routed { route, params: found.params, target })
+        Ok(Routed { route, params: found.params, target, alias_target: OnceLock::new() })
     }
 
     /// The path without base path and context.
@@ -367,7 +368,10 @@ impl HttpService {
         }
         let call = || self.call(routed, parts, body.clone(), registry.clone(), caller.clone());
         let answer = match route.run(call()?).await {
-            Err(Failure::Registry(RegistryError::Aliased(subject))) => route.run(call()?.at(&subject)).await,
+            Err(Failure::Registry(RegistryError::Aliased(subject))) => {
+                routed.alias_target.get_or_init(|| subject.clone());
+                route.run(call()?.at(&subject)).await
+            }
             answer => answer,
         };
         let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
@@ -394,7 +398,7 @@ impl HttpService {
     /// The input of the handler.
     fn call(
         &self,
-        Routed { route, params, target }: &Routed,
+        Routed { route, params, target, .. }: &Routed,
         parts: &Parts,
         body: Bytes,
         registry: Registry,
@@ -463,6 +467,8 @@ struct Routed {
     route: &'static Route,
     params: Params,
     target: RequestTarget,
+    /// The subject that an alias has led the request to.
+    alias_target: OnceLock<Subject>,
 }
 
 /// The path of a request after the rewriting of a context in front.

@@ -71,6 +71,8 @@ impl HttpService {
         {
             return;
         }
+        // The note shows a schema of the subject that refused it, so it belongs to the readers of that subject.
+        let subject = &routed.alias_target.get().map_or_else(|| subject.clone(), ToString::to_string);
         let anonymous = AuthMethod::Anonymous.name();
         let principal = sender.map_or(anonymous, Principal::name);
         let normalize =

@@ -30,7 +30,7 @@ impl Registry {
         mut evidence: Evidence,
     ) -> Result<SchemaId, Stop> {
         let Registration { state, candidate, targets, version, claims, .. } = registration;
-        if !state.has_layout() {
+        if !state.has_layout() || !self.store.has_seen_layout() {
             Box::pin(self.store.check_layout(true)).await?;
         }
         let body = Body::encode(&candidate.content, candidate.keys.hash, self.store.keys())?;
@@ -179,10 +179,9 @@ impl Registry {
             try_join(self.store.raise_counter(subject.context(), id), note).await?;
             return Ok(id);
         }
-        let drawn = registration
-            .claims
-            .drawn()
-            .filter(|_| self.store.confirms(ProtocolStep::IdAgain, evidence.taken_by.is_none()));
+        // A restore may have raised the floor since an earlier attempt.
+        let is_free = self.store.confirms(ProtocolStep::IdAgain, evidence.taken_by.is_none());
+        let drawn = registration.claims.drawn().filter(|&id| is_free && self.store.id_range().contains(id));
         if let Some(known) = evidence.ids.current().or(drawn) {
             // A known fingerprint does not prove that the context record exists: it may be of a subject that is being swept.
             note.await?;

@@ -75,6 +75,7 @@ impl Registry {
         let Registration { state, candidate, version, .. } = registration;
         let (subject, head, hash) = (&state.subject, &state.head, candidate.keys.hash);
         let context = subject.context();
+        self.store.check_ids(fetched)?;
         let lookup = fetched.lookup(subject, candidate.keys.equality)?;
         // Another writer wrote the row if it is newer than the head, or not the one that was read before.
         let is_new =
@@ -146,6 +147,7 @@ impl Registration<'_> {
         let version = |version: Version| Key::Version(subject.clone(), version);
         let mut keys = ContentIds::keys(subject, hash, self.import);
         keys.push(Key::Lookup(subject.clone(), self.candidate.keys.equality));
+        keys.push(Key::Layout);
         keys.extend(self.latest().map(version));
         keys.extend(self.lookup.row().map(|lookup| version(lookup.version)));
         keys.extend(self.import.map(|_| version(self.version)));

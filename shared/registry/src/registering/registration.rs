@@ -195,7 +195,7 @@ fn reparse(
 
 /// The number that the version gets (rest-api.md §6.1 C13), and the refusal if the request asks for another number.
 fn version_for(state: &SubjectState, request: &SchemaRequest, imports: bool) -> (Version, Option<InvalidSchema>) {
-    let next = state.head.highest.map_or(Some(Version::FIRST), Version::next);
+    let next = state.head.highest.max(state.head.lost_through).map_or(Some(Version::FIRST), Version::next);
     let asked = Version::new(i64::from(request.version));
     match (asked, next) {
         (None, Some(next)) => (next, None),

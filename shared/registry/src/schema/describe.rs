@@ -17,9 +17,7 @@ impl RowDescriber for Registry {
             let registry = self.clone().with_store(|store| store.for_step());
             let keys = match registry.stored(context, content).await.and_then(|stored| stored.schema()) {
                 Ok(schema) => content_keys(&schema, content),
-                Err(RegistryError::Store(error @ (StoreError::Refused(..) | StoreError::Locked(_)))) => {
-                    return Err(error);
-                }
+                Err(RegistryError::Store(error)) if !matches!(error, StoreError::Broken(_)) => return Err(error),
                 // What it refers to is damaged too. Its id stays readable, but a lookup may miss it.
                 Err(_) => keys_of(&content.text, content),
             };

@@ -328,7 +328,14 @@ impl Registry {
                     continue;
                 }
                 let row = fetched.version(&subject, version)?.filter(|_| head.purge_revision.is_none());
-                let row = row.filter(|_| known.is_stored || self.may_refer_to(&subject));
+                let may_see = known.is_stored || self.may_refer_to(&subject);
+                if may_see && row.is_none() && Some(version) <= head.lost_through {
+                    let missing = missing(&subject, &version.to_string());
+                    return Err(Unresolved::Missing(format!(
+                        "{missing}: it was lost in a restore or a repair, unless it was deleted"
+                    )));
+                }
+                let row = if may_see { row } else { None };
                 let row = row.ok_or_else(|| Unresolved::Missing(missing(&subject, &version.to_string())))?;
                 let live = row.is_live(&head);
                 rows.push((

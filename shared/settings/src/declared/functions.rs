@@ -17,7 +17,7 @@ settings! {
     REGISTRAR_METRICS: Choice = Choice { default: "off", words: &["off", "basic", "detailed"] };
 
     /// These data keys encrypt sensitive metadata, and AWS KMS decrypts them at the start. The first key encrypts, and all of them
-    /// decrypt.
+    /// decrypt. Commands with `--table` also read this variable, unless `--key-file` replaces the keys.
     REGISTRAR_KMS_DATA_KEYS: Text = Text::list("a list of NAME:CIPHERTEXT with commas or spaces between"), secret();
 
     /// Shared KEKs may use these keys of AWS KMS, and no others.

@@ -1,13 +1,14 @@
 //! The table itself: its creation, and the number of its layout.
 
 mod first_layout;
+pub(crate) mod ids;
 mod upgrade;
 
 use crate::protocol::key::{COPIES, Key, Scope};
 use crate::search::coverage;
 use crate::table::attributes::{Attributes, number};
 use crate::table::{Change, Item, Outcome, Test, Value, Write};
-use crate::{Store, StoreError, counts, drafts};
+use crate::{Store, StoreError, StoredIds, counts, drafts};
 use registrar_model::ContextName;
 use std::sync::atomic::Ordering;
 
@@ -87,23 +88,61 @@ impl Store {
 
     /// Gives an empty table layout 2, as an earlier release does. Only for tests.
     pub async fn create_previous_layout(&self) -> Result<(), StoreError> {
-        self.send_writes(first_items(Layout::Previous)).await?;
+        self.send_writes(first_items(Layout::Previous, None)).await?;
         self.check_layout(false).await
     }
 
     async fn read_layout(&self, write_if_absent: bool) -> Result<Layout, StoreError> {
+        let was_seen = self.has_seen_layout();
         if let Some(item) = self.get(&Key::Layout).await? {
-            self.note_switch_in(&item)?;
-            self.note_fetch_record_in(&item);
-            self.note_ids_in(&item)?;
-            return decode(&item);
+            return self.note_layout(&item);
         }
-        let first = || [first_items(Layout::Current), self.new_epochs(0..COPIES)].concat();
-        if !write_if_absent || (self.is_unused().await? && self.send_writes(first()).await? == Outcome::Committed) {
+        if !write_if_absent {
             return Ok(Layout::Current);
         }
-        // Another process was first. Or a function of 0.1.0 has written data although it could not write the layout at its start.
-        self.get(&Key::Layout).await?.as_ref().map_or(Ok(Layout::Outdated), decode)
+        if was_seen {
+            return Err(ids::lost_layout());
+        }
+        if self.is_unused().await? && self.create_layout().await? == Outcome::Committed {
+            return Ok(Layout::Current);
+        }
+        let remains = self.layout_of_remains().await?;
+        match self.get(&Key::Layout).await? {
+            // Another process was first.
+            Some(item) => self.note_layout(&item),
+            None if remains.is_some() => Err(ids::lost_layout()),
+            // A function of 0.1.0 has written data although it could not write the layout at its start.
+            None => Ok(Layout::Outdated),
+        }
+    }
+
+    fn note_layout(&self, item: &Item) -> Result<Layout, StoreError> {
+        self.note_switch_in(item)?;
+        self.note_fetch_record_in(item);
+        self.note_ids(StoredIds::decode(item)?);
+        decode(item)
+    }
+
+    async fn create_layout(&self) -> Result<Outcome, StoreError> {
+        let identity = Some(self.runtime().entropy.next() >> 16);
+        let outcome =
+            self.send_writes([first_items(Layout::Current, identity), self.new_epochs(0..COPIES)].concat()).await?;
+        if outcome == Outcome::Committed {
+            self.note_ids(StoredIds { identity, ..StoredIds::default() });
+        }
+        Ok(outcome)
+    }
+
+    /// The layout that the other items of a table show; `None` if it is empty or has layout 1.
+    pub async fn layout_of_remains(&self) -> Result<Option<Layout>, StoreError> {
+        let later_items: Vec<_> = (0..COPIES).map(Key::ResponseEpoch).chain([Key::CountsBase]).collect();
+        let fetched = self.fetch(guard_items().chain(later_items.clone())).await?;
+        for guard in guard_items().filter_map(|key| fetched.item(&key)) {
+            if let Some(layout) = in_guard(&Attributes::of(guard))? {
+                return Ok(Some(layout));
+            }
+        }
+        Ok(later_items.iter().any(|key| fetched.item(key).is_some()).then_some(Layout::Current))
     }
 
     /// A schema has left a counter in the default context, or the record of another one.
@@ -112,9 +151,11 @@ impl Store {
     }
 }
 
-fn first_items(layout: Layout) -> Vec<Write> {
+fn first_items(layout: Layout, identity: Option<u64>) -> Vec<Write> {
     let absent = |key: Key, change| Write { address: key.address(), change, tests: vec![Test::Absent] };
-    let item = absent(Key::Layout, Change::Put(vec![layout.attribute(), coverage::complete(), drafts::index::BUILT]));
+    let mut attributes = vec![layout.attribute(), coverage::complete(), drafts::index::BUILT];
+    attributes.extend(identity.map(|identity| (ids::IDENTITY, number(identity))));
+    let item = absent(Key::Layout, Change::Put(attributes));
     guard_items()
         .map(|key| absent(key, Change::Put(vec![layout.attribute()])))
         .chain([item, absent(Key::CountsBase, counts::first_base())])

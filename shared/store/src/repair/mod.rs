@@ -9,11 +9,13 @@ mod copies;
 mod feed;
 mod ids;
 mod mending;
+mod numbers;
 mod rows;
 mod subjects;
 
+use crate::subjects::head::LOST_THROUGH;
 use crate::table::{Address, Change, Edit, Item, Value, Write};
-use crate::{ContentKeys, Items, Store, StoreError, Target};
+use crate::{ContentKeys, Items, Key, Store, StoreError, Target};
 use futures_util::future::BoxFuture;
 use mending::Mending;
 use registrar_model::{ContextName, SchemaContent, SchemaId};
@@ -58,6 +60,7 @@ impl Store {
         let before = self.scan_all().await?;
         let mut mending = Mending::new(self.for_step().with_body_cache(0), before.clone());
         if !before.is_empty() {
+            mending.get(&Key::Layout).ok_or_else(crate::layout::ids::lost_layout)?;
             mending.mend(describer).await?;
         }
         let Mending { items, mut report, .. } = mending;
@@ -91,7 +94,9 @@ impl Mending {
         self.mend_feed()?;
         let traces = self.traces_of_ids();
         let contents = self.surviving_contents()?;
+        let versions = self.traces_of_versions()?;
         let deleted = self.settle_rows(&contents, describer).await?;
+        self.retire_lost(versions);
         self.derive_references()?;
         self.derive_associations()?;
         self.derive_subjects()?;
@@ -117,9 +122,11 @@ fn difference(before: &Items, after: &Items) -> Vec<Write> {
         change,
         tests: Vec::new(),
     };
-    let changed = after.iter().filter(|(at, item)| before.get(at) != Some(item));
+    let mut changed: Vec<_> = after.iter().filter(|(at, item)| before.get(at) != Some(item)).collect();
+    // A later write may remove the last trace of a lost version.
+    changed.sort_by_key(|(_, item)| item.get(LOST_THROUGH).is_none());
     let removed = before.keys().filter(|at| !after.contains_key(at));
-    let changed = changed.map(|(at, item)| write(at, change_to(before.get(at), item)));
+    let changed = changed.into_iter().map(|(at, item)| write(at, change_to(before.get(at), item)));
     changed.chain(removed.map(|at| write(at, Change::Delete))).collect()
 }
 

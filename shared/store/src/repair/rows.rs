@@ -17,9 +17,9 @@ use registrar_model::{SchemaId, SchemaType, Subject, Version};
 use std::collections::BTreeSet;
 
 /// What a lookup row or a usage tells of a version.
-struct Witness {
-    subject: Subject,
-    version: Version,
+pub(super) struct Witness {
+    pub(super) subject: Subject,
+    pub(super) version: Version,
     id: SchemaId,
     lookup: Option<Lookup>,
 }
@@ -80,7 +80,7 @@ impl Mending {
     }
 
     /// Lookup rows come first, since they know more.
-    fn witnesses(&self) -> Result<Vec<Witness>, StoreError> {
+    pub(super) fn witnesses(&self) -> Result<Vec<Witness>, StoreError> {
         let mut witnesses = Vec::new();
         for (subject, item) in self.of_subjects("L#") {
             let lookup = Lookup::decode(&item)?;

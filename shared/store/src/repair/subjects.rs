@@ -28,7 +28,7 @@ impl Mending {
             let gone: Vec<_> = row.targets.extract_if(.., |target| self.get(&row_of(target)).is_none()).collect();
             for target in gone {
                 self.note(format!(
-                    "{subject} version {} refers to {} version {}, which is lost; import that version before the writers start",
+                    "{subject} version {} refers to {} version {}, which is lost; it cannot be read until that version is imported",
                     row.version, target.subject, target.version
                 ));
                 self.set(&key, TARGETS, (!row.targets.is_empty()).then(|| binary(encode_targets(&row.targets))));

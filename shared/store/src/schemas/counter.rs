@@ -39,6 +39,7 @@ impl Store {
     /// a gap. Atomic by itself: an answer that is lost costs a gap, never a repeat. `None` when the ids of the range are used
     /// up in the context. One round trip, except for the first id of a range that is not all ids.
     pub async fn next_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
+        self.check_range()?;
         let fresh = self.count(context).await?;
         if fresh.is_some() || self.id_range() == IdRange::ALL {
             return Ok(fresh);
@@ -73,6 +74,7 @@ impl Store {
 
     /// Whether [`Store::next_id`] would find an id now. It writes nothing.
     pub async fn has_ids_left(&self, context: &ContextName) -> Result<bool, StoreError> {
+        self.check_range()?;
         let (counters, end) = (self.counters(context).await?, u64::from(self.id_range().last().get()));
         Ok(match counters.iter().find(|counter| counter.first == self.id_range().first()) {
             Some(own) => own.last < end,

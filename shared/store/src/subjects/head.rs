@@ -11,6 +11,7 @@ use registrar_model::{Config, Mode, Version};
 pub(crate) const REVISION: &str = "tag";
 pub(crate) const DELETED_THROUGH: &str = "fl";
 pub(crate) const HIGHEST: &str = "mx";
+pub(crate) const LOST_THROUGH: &str = "lo";
 pub(crate) const LATEST: &str = "lt";
 pub(crate) const LIVE: &str = "lv";
 pub(crate) const TOTAL: &str = "tt";
@@ -35,6 +36,8 @@ pub struct Head {
     pub deleted_through: u64,
     /// The highest version, soft-deleted ones included.
     pub highest: Option<Version>,
+    /// The highest number of a version that a restore or a repair has lost. Only an import uses it again.
+    pub lost_through: Option<Version>,
     /// The highest live version that is not disabled.
     pub latest: Option<Version>,
     /// How many versions are live.
@@ -81,6 +84,7 @@ impl Head {
             deleted_through: item.count(DELETED_THROUGH)?,
             has_disabled: item.flag(HAS_DISABLED)?,
             incoming_references_revision: item.count(INCOMING_REFERENCES_REVISION)?,
+            lost_through: optional_version(&item, LOST_THROUGH)?,
             latest: optional_version(&item, LATEST)?,
             live: item.count(LIVE)?,
             mode: decode_mode(&item, MODE)?,

@@ -45,7 +45,11 @@ impl Store {
     /// [`StoreError::Locked`] if the store lacks the key of a sensitive value.
     pub async fn verify(&self) -> Result<Verification, StoreError> {
         self.check_layout(false).await?;
-        let first = self.verify_once().await?;
+        let mut first = self.verify_once().await?;
+        if self.stored_ids().is_restoring {
+            first.violations.push("a restore has not ended; run the same `registrar restore` again".to_owned());
+            return Ok(first);
+        }
         if first.violations.is_empty() {
             return Ok(first);
         }

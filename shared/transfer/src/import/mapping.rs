@@ -152,10 +152,19 @@ impl Mapping {
         for ((kind, scope), value) in source.settings.into_iter().filter(|(key, _)| !self.skips(&key.1)) {
             self.map_setting(kind, &scope, value, &mut mapped)?;
         }
-        for (context, id) in source.highest_ids.iter().filter(|(context, _)| !self.skips(&scope_of(context))) {
-            mapped.raise(self.context(context), *id);
+        for (context, id) in self.highest_ids(&source.highest_ids) {
+            mapped.raise(&context, id);
         }
         Ok(mapped)
+    }
+
+    /// Returns the highest ids of the source by the contexts of the target.
+    pub(super) fn highest_ids(&self, of_source: &BTreeMap<ContextName, u32>) -> BTreeMap<ContextName, u32> {
+        let mut mapped = Inventory::default();
+        for (context, id) in of_source.iter().filter(|(context, _)| !self.skips(&scope_of(context))) {
+            mapped.raise(self.context(context), *id);
+        }
+        mapped.highest_ids
     }
 
     /// `used` has the KEKs that the remaining rules name. Their producers need them even before the first DEK.

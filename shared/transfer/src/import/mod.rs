@@ -3,6 +3,7 @@
 mod conditions;
 mod entry_plan;
 mod evidence;
+mod floor;
 mod following;
 mod id_table;
 mod journal;
@@ -40,6 +41,7 @@ use std::time::Duration;
 
 /// How an import runs.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct ImportOptions {
     /// Whether it ends after the preflight.
     pub dry_run: bool,
@@ -55,6 +57,10 @@ pub struct ImportOptions {
     pub complete: bool,
     /// Whether the copies in the state file are deleted if the source lacks them, although it has not said that they were deleted.
     pub deletes_missing: bool,
+    /// Whether the source is an export, which lacks the ids that were assigned after it.
+    pub is_of_export: bool,
+    /// The lowest id that a new schema may get in any context of the target.
+    pub first_id: Option<u32>,
     /// What takes its notes.
     pub note: Note,
 }
@@ -153,7 +159,9 @@ async fn copy<S: AsyncFnMut()>(
     session.check_range(&round).await?;
     // A watch that has begun goes on beside its conflicts, also after a restart.
     let is_resumed_watch = options.watch.is_some() && session.held() > 0;
-    if options.dry_run || (round.plan.is_blocked() && !is_resumed_watch) {
+    let writes = !options.dry_run && (is_resumed_watch || !round.plan.is_blocked());
+    session.reserve_ids(&mut round, writes).await?;
+    if !writes {
         return Ok(Outcome::Planned(session.summary(round)));
     }
     if let Some(pause) = options.watch {

@@ -35,6 +35,7 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     kept.extend(needed.iter().map(EntryKey::history_of_version));
     source.entries.retain(|key, _| chosen.contains(&key.scope) || kept.contains(key));
     source.highest_ids.clear();
+    source.first_id = None;
     source.is_part = true;
     Ok(needed.into_iter().map(|key| key.subject).filter(|subject| !chosen.contains(subject)).collect())
 }

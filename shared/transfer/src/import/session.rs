@@ -196,6 +196,22 @@ impl<'a> Session<'a> {
             .map_err(|why| ErrorKind::Usage.because(why))
     }
 
+    /// Keeps the target from giving out the ids of the source, or only checks that it can, unless it `writes`.
+    pub(super) async fn reserve_ids(
+        &mut self,
+        Round { wanted, target, .. }: &mut Round,
+        writes: bool,
+    ) -> Result<(), Error> {
+        wanted.given.check(&self.api, self.options, target).await?;
+        let is_resumed =
+            self.held() > 0 && target.versions.keys().all(|key| wanted.inventory.versions.contains_key(key));
+        let replaces = target.versions.is_empty() || is_resumed;
+        if replaces && self.options.is_of_export {
+            self.say_once(wanted.given.warnings(self.options.first_id));
+        }
+        if writes { wanted.given.reserve(&self.api, self.options, target, replaces).await } else { Ok(()) }
+    }
+
     /// Returns how many changes of the plan the target has refused.
     pub(super) async fn write(&mut self, round: &mut Round) -> Result<usize, Error> {
         if !round.plan.dissociations.is_empty() {

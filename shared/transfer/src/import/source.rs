@@ -1,6 +1,7 @@
 //! The source of an import, read and put into the form that the target stores.
 
 use super::evidence::Evidence;
+use super::floor::GivenIds;
 use super::following::Following;
 use super::source_history::{SourceHistory, hides_nothing};
 use super::texts::{self, Texts};
@@ -103,6 +104,7 @@ pub(super) struct Wanted {
     /// The subjects that `--only` has not chosen, but that chosen ones refer to.
     pub(super) referred: BTreeSet<Subject>,
     pub(super) evidence: Evidence,
+    pub(super) given: GivenIds,
     texts: Texts,
 }
 
@@ -177,6 +179,7 @@ impl Source {
         let is_karapace = inventory.is_karapace == Some(true);
         let is_doubtful = uuids.is_none() && !sorts_keys && texts::may_sort_keys(&inventory);
         let top = inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
+        let given = GivenIds { floor: inventory.first_id, highest: mapping.highest_ids(&inventory.highest_ids) };
         let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
         inventory.unknown_members.retain(|scope, _| !mapping.skips(scope));
         inventory.leave_out_unknown_members();
@@ -193,7 +196,7 @@ impl Source {
         let faults = texts.settle(&mut inventory);
         let referred = referred.iter().map(|subject| mapping.subject(subject)).collect();
         let evidence = history.evidence(mapping, options.deletes_missing && !inventory.versions.is_empty());
-        Ok(Wanted { inventory, faults, uuids, referred, evidence, texts })
+        Ok(Wanted { inventory, faults, uuids, referred, evidence, given, texts })
     }
 }
 

@@ -133,7 +133,12 @@ impl SourceHistory {
         if absent.is_empty() && self.first_id.is_some() {
             return Ok(());
         }
-        let first_id = super::reservation::range(api).await.ok().map(|range| range.first().get()).or(Some(1));
+        let first_id = match super::reservation::range(api).await {
+            Ok(range) => Some(range.first().get()),
+            // Without the range a restore cannot be told from a delete.
+            Err(error) if error.is_denied() => return Ok(()),
+            Err(error) => return Err(error),
+        };
         let is_restored = std::mem::replace(&mut self.first_id, first_id) != first_id;
         let scopes = scopes_around(source.subjects());
         let mut is_complete = None;

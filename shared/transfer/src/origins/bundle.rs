@@ -21,9 +21,24 @@ const BEFORE_RECORD: &str = r#"","record":"#;
 #[serde(tag = "type", rename_all = "camelCase")]
 enum Record {
     Version(Box<NamedVersion>),
-    Setting { kind: SettingKind, scope: String, value: Value },
-    HighestId { scope: String, id: u32 },
-    Entry { kind: EntryKind, scope: String, name: String, value: Value },
+    Setting {
+        kind: SettingKind,
+        scope: String,
+        value: Value,
+    },
+    HighestId {
+        scope: String,
+        id: u32,
+        /// The floor of a restore. Releases before 0.5.0 ignore it.
+        #[serde(rename = "firstId", skip_serializing_if = "Option::is_none")]
+        first_id: Option<u32>,
+    },
+    Entry {
+        kind: EntryKind,
+        scope: String,
+        name: String,
+        value: Value,
+    },
 }
 
 #[derive(Serialize, Deserialize)]
@@ -47,8 +62,11 @@ pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
         scope: shown(scope),
         value: value.clone(),
     });
-    let ids =
-        inventory.highest_ids.iter().map(|(context, &id)| Record::HighestId { scope: shown(&scope_of(context)), id });
+    let ids = inventory.highest_ids.iter().map(|(context, &id)| Record::HighestId {
+        scope: shown(&scope_of(context)),
+        id,
+        first_id: inventory.first_id,
+    });
     let entries = inventory.entries.iter().map(|(key, value)| Record::Entry {
         kind: key.kind,
         scope: shown(&key.scope),
@@ -109,7 +127,10 @@ fn add(inventory: &mut Inventory, line: &str) -> Result<(), String> {
             }
         }
         Record::Setting { kind, scope, value } => inventory.set(kind, Subject::parse(&scope), value)?,
-        Record::HighestId { scope, id } => inventory.raise(Subject::parse(&scope).context(), id),
+        Record::HighestId { scope, id, first_id } => {
+            inventory.raise(Subject::parse(&scope).context(), id);
+            inventory.first_id = inventory.first_id.max(first_id);
+        }
         Record::Entry { kind, scope, name, value } => {
             let key = EntryKey::new(kind, &Subject::parse(&scope), name);
             inventory.entries.insert(key.clone(), entries::checked(&key, value)?);

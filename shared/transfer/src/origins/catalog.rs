@@ -17,6 +17,7 @@ pub(crate) struct Catalog {
     pub(crate) drafted: BTreeSet<Subject>,
     /// The times and authors of versions are read only for a complete copy.
     pub(crate) history: BTreeMap<VersionKey, Value>,
+    pub(crate) first_id: Option<u32>,
     pub(crate) keys: u64,
     pub(crate) events: u64,
     pub(crate) hidden_subjects: u64,
@@ -46,6 +47,7 @@ impl Catalog {
             let history = crate::entries::members(&json!(one), &["createdBy", "since", "ts"]);
             self.history.insert(VersionKey::new(&Subject::parse(&one.subject), one.version), history);
         }
+        self.first_id = self.first_id.max(page.first_id);
         self.keys += page.keys;
         self.events += page.events;
         self.hidden_subjects += page.hidden_subjects;

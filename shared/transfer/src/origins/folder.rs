@@ -24,6 +24,8 @@ struct Manifest {
     subject: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     highest_id: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    first_id: Option<u32>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     settings: BTreeMap<SettingKind, Value>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -113,6 +115,7 @@ fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, Strin
     let mut manifest = Manifest {
         subject: Some(shown(scope)),
         highest_id: inventory.highest_ids.get(scope.context()).copied().filter(|_| scope.is_context()),
+        first_id: if *scope == Subject::parse("") { inventory.first_id } else { None },
         settings: kinds.into_iter().filter_map(|kind| Some((kind, inventory.setting(kind, scope)?.clone()))).collect(),
         ..Manifest::default()
     };
@@ -186,9 +189,10 @@ fn read_manifest(path: &Path) -> Result<Manifest, String> {
 
 fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Result<Subject, String> {
     let path = folder.join(MANIFEST);
-    let Manifest { subject, highest_id, settings, mut versions, entries: listed } = read_manifest(&path)?;
+    let Manifest { subject, highest_id, first_id, settings, mut versions, entries: listed } = read_manifest(&path)?;
     let scope =
         Subject::parse(&subject.unwrap_or_else(|| folder.file_name().unwrap_or_default().display().to_string()));
+    inventory.first_id = inventory.first_id.max(first_id);
     if let Some(id) = highest_id {
         inventory.raise(scope.context(), id);
     }

@@ -93,6 +93,7 @@ pub(crate) async fn read_without(
             inventory.insert(key, version);
         }
     }
+    inventory.first_id = catalog.as_ref().and_then(|catalog| catalog.first_id);
     inventory.catalog = catalog;
     read_top(api, &mut inventory, has_contexts).await?;
     drop_inherited_modes(&mut inventory);
@@ -100,6 +101,9 @@ pub(crate) async fn read_without(
         read_associations(api, &mut inventory, reading.with_history).await?;
     }
     read_highest_ids(api, &mut inventory).await?;
+    if let Some(first_id @ 2..) = inventory.first_id {
+        inventory.raise(&ContextName::default_context(), first_id - 1);
+    }
     if inventory.catalog.is_none() {
         super::other_products::take_contents_of_ids(api, &mut inventory).await?;
         super::other_products::read_contexts_by_path(api, &subjects, skips, &mut inventory).await?;

@@ -72,6 +72,7 @@ fn add(page: &mut api::Inventory, item: InventoryItem) {
             since: row.state.since(),
             created_by: row.created_by.map(Into::into),
         }),
+        InventoryItem::Floor(id) => page.first_id = Some(id.get()),
         InventoryItem::Key => page.keys += 1,
         InventoryItem::Event => page.events += 1,
         InventoryItem::Dek(_) => {}

@@ -1,5 +1,6 @@
 //! The calls that `registrar export` and `registrar import` need beyond the ordinary ones (`docs/guides/export.md`).
 
+mod ids;
 pub(crate) mod inventory;
 pub(crate) mod keys;
 pub(crate) mod restore;

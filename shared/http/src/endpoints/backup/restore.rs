@@ -44,10 +44,11 @@ enum Part {
     Dek,
     Key,
     Policy,
+    Ids,
 }
 
 fn parts() -> Vec<&'static str> {
-    vec!["version", "state", "deletion", "draft", "association", "kek", "dek", "key", "policy"]
+    vec!["version", "state", "deletion", "draft", "association", "kek", "dek", "key", "policy", "ids"]
 }
 
 static HISTORY: Type = Type {
@@ -78,7 +79,11 @@ static REQUEST: Type = Type {
             Object(&HISTORY),
             "Without it, the write has the present time and the caller as its author.",
         ),
-        sometimes("value", Any, "The body of the ordinary request; for a key, an item of `POST /x/backup`."),
+        sometimes(
+            "value",
+            Any,
+            "The body of the ordinary request; for a key, an item of `POST /x/backup`. For `ids`, `firstId` is the lowest id that a new schema may get in any context, and `highestIds` has the last id of each context.",
+        ),
     ],
 };
 
@@ -164,7 +169,7 @@ async fn restore(call: Call) -> Answer {
     let Request { part, subject, kek, number, history, .. } = call.read_own("restore.request")?;
     if history.is_some() || matches!(part, Part::Key | Part::Policy) {
         demand_administrator(&call)?;
-    } else {
+    } else if part != Part::Ids {
         call.registry().demand(Action::ImportSchema, Resource::Context(Subject::parse(&subject).context()))?;
     }
     let value = call.read("restore.request", |body| {
@@ -189,6 +194,7 @@ async fn restore(call: Call) -> Answer {
         Part::Kek => &keks::CREATE,
         Part::Dek => &deks::CREATE,
         Part::Policy => &policy::PUT,
+        Part::Ids => return super::ids::reserve(&call).await.map(|()| Answered::with("")),
         Part::Key => return keys::restore(&call).await.map(|()| Answered::with("")),
     };
     // The answer about a DEK may have its key in clear.

@@ -9,6 +9,7 @@ use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
 use registrar_access::{Action, Resource};
 use registrar_api::{Refusals, RefusedRequest};
+use registrar_model::Subject;
 
 pub(crate) static LIST: Route = Route::get(
     "/x/refusals",
@@ -22,16 +23,30 @@ pub(crate) static LIST: Route = Route::get(
         success: Success::json("The refusals.", Named(Refusals::NAME)),
     },
 )
-.details("It needs `readAudit` and `readSubject` on the subject, which need not exist.")
+.details("It needs `readAudit` and `readSubject` on the subject, which need not exist. An alias needs them on its target too, and shows the refusals of both.")
 .query(&[&USED_SUBJECT])
 .no_store();
 
 async fn list(call: Call) -> Answer {
-    let (subject, stored) = (asked_subject(&call)?, call.options().stores_refusals);
-    for action in [Action::ReadAudit, Action::ReadSubject] {
-        call.registry().demand(action, Resource::Subject(&subject))?;
+    let asked = asked_subject(&call)?;
+    let store = call.registry().store();
+    let mut refusals = refusals_of(&call, &asked).await?;
+    if let Some(target) = store.head(&asked).await?.alias().map(|alias| asked.alias_target(alias))
+        && target != asked
+    {
+        refusals.extend(refusals_of(&call, &target).await?);
     }
-    let notes = if stored { call.registry().store().refusals(&subject).await? } else { Vec::new() };
+    refusals.sort_by_key(|one| std::cmp::Reverse(one.ts));
+    refusals.truncate(MAX_OF_SUBJECT);
+    json(&Refusals { stored: call.options().stores_refusals, refusals })
+}
+
+async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedRequest>, Failure> {
+    for action in [Action::ReadAudit, Action::ReadSubject] {
+        call.registry().demand(action, Resource::Subject(subject))?;
+    }
+    let notes =
+        if call.options().stores_refusals { call.registry().store().refusals(subject).await? } else { Vec::new() };
     let mut refusals = Vec::new();
     for (request, count) in notes {
         let request: RefusedRequest =
@@ -39,12 +54,10 @@ async fn list(call: Call) -> Answer {
         merge(&mut refusals, RefusedRequest { count, ..request }, u64::saturating_add);
     }
     // The table may have counted some of these already.
-    for request in call.shared.refusals.lock().of(&subject) {
+    for request in call.shared.refusals.lock().of(subject) {
         merge(&mut refusals, request, u64::max);
     }
-    refusals.sort_by_key(|one| std::cmp::Reverse(one.ts));
-    refusals.truncate(MAX_OF_SUBJECT);
-    json(&Refusals { stored, refusals })
+    Ok(refusals)
 }
 
 fn merge(all: &mut Vec<RefusedRequest>, one: RefusedRequest, count: fn(u64, u64) -> u64) {

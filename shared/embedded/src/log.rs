@@ -1,0 +1,130 @@
+//! Finding damage in a write-ahead log (`https://sqlite.org/fileformat2.html#walformat`).
+//!
+//! `SQLite` takes the first frame with a wrong checksum for the end of the log. That is right for a write that was cut off. But each
+//! transaction is synced before the next begins, so a whole transaction behind that frame proves that acknowledged writes are damaged.
+
+use std::fs::File;
+use std::io::{self, BufReader, ErrorKind, Read};
+use std::path::Path;
+
+const HEADER_BYTES: usize = 32;
+const FRAME_HEADER_BYTES: usize = 24;
+/// Its lowest bit says whether checksums read the words as big-endian.
+const MAGIC: u32 = 0x377f_0682;
+/// `SQLite`'s default, with which every release has made its databases.
+const PAGE_BYTES: usize = 4_096;
+
+type Checksum = (u32, u32);
+
+/// Returns the offset of the damage that hides whole transactions, if the log has any.
+pub(crate) fn damage(log: &Path) -> io::Result<Option<usize>> {
+    let scan = || match File::open(log) {
+        Ok(file) => first_damage(BufReader::new(file)),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error),
+    };
+    // A server may be writing, and a frame that was read half-written is whole by the second time.
+    let Some(offset) = scan()? else { return Ok(None) };
+    Ok((scan()? == Some(offset)).then_some(offset))
+}
+
+fn first_damage(mut log: impl Read) -> io::Result<Option<usize>> {
+    let mut header = [0; HEADER_BYTES];
+    if !fill(&mut log, &mut header)? {
+        return Ok(None);
+    }
+    let names_big_endian = word(&header, 0) & 1 == 1;
+    let computed = checksum((0, 0), &header[..24], names_big_endian);
+    let stored = (word(&header, 24), word(&header, 28));
+    let is_sound = word(&header, 0) & !1 == MAGIC && computed == stored && word(&header, 8) <= 1 << 16;
+    let is_big_endian = if is_sound { names_big_endian } else { cfg!(target_endian = "big") };
+    let mut frame = vec![0; FRAME_HEADER_BYTES + if is_sound { word(&header, 8) as usize } else { PAGE_BYTES }];
+    // Either may be the damaged one: the bytes of the frame before, or the checksum that it stores.
+    let mut before = [stored, computed];
+    let mut damaged = (!is_sound).then_some(0);
+    let mut has_ended = !is_sound;
+    let mut offset = HEADER_BYTES;
+    while fill(&mut log, &mut frame)? {
+        let sum =
+            |start| checksum(checksum(start, &frame[..8], is_big_endian), &frame[FRAME_HEADER_BYTES..], is_big_endian);
+        let stored = (word(&frame, 16), word(&frame, 20));
+        // Frames with other salts are left from before the last checkpoint.
+        let is_current = !is_sound || frame[8..16] == header[16..24];
+        let computed = if is_current { sum(before[0]) } else { stored };
+        let is_valid = is_current && (computed == stored || sum(before[1]) == stored);
+        let commits = word(&frame, 4) != 0;
+        if is_valid && commits && has_ended {
+            return Ok(damaged);
+        }
+        if !is_valid {
+            damaged = damaged.or(Some(offset));
+        }
+        has_ended |= damaged.is_some() && commits && (is_current || damaged == Some(offset));
+        before = [stored, computed];
+        offset += frame.len();
+    }
+    Ok(None)
+}
+
+/// Returns `false` at the end of the file.
+fn fill(log: &mut impl Read, bytes: &mut [u8]) -> io::Result<bool> {
+    match log.read_exact(bytes) {
+        Err(error) if error.kind() == ErrorKind::UnexpectedEof => Ok(false),
+        read => read.map(|()| true),
+    }
+}
+
+fn word(bytes: &[u8], at: usize) -> u32 {
+    u32::from_be_bytes([bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]])
+}
+
+fn checksum((mut first, mut second): Checksum, bytes: &[u8], is_big_endian: bool) -> Checksum {
+    let read = if is_big_endian { u32::from_be_bytes } else { u32::from_le_bytes };
+    for &[left, right] in bytes.as_chunks::<4>().0.as_chunks::<2>().0 {
+        first = first.wrapping_add(read(left)).wrapping_add(second);
+        second = second.wrapping_add(read(right)).wrapping_add(first);
+    }
+    (first, second)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A log that `SQLite` has written, and the offset of its last transaction.
+    fn written(name: &str) -> (Vec<u8>, usize) {
+        let file = std::env::temp_dir().join(format!("registrar-log-{name}-{}.db", std::process::id()));
+        let read = || std::fs::read(file.with_extension("db-wal")).unwrap();
+        let db = crate::writer::open(&file).unwrap();
+        db.execute_batch("INSERT INTO items VALUES ('a', '', x'00')").unwrap();
+        let last = read().len();
+        db.execute_batch("INSERT INTO items VALUES ('b', '', x'00')").unwrap();
+        let log = read();
+        drop(db);
+        std::fs::remove_file(&file).unwrap();
+        (log, last)
+    }
+
+    #[test]
+    fn a_flipped_byte_before_the_last_transaction_is_found() {
+        let (log, last) = written("flipped");
+        let is_in_header = |at: usize| {
+            at < HEADER_BYTES || (at - HEADER_BYTES) % (FRAME_HEADER_BYTES + PAGE_BYTES) < FRAME_HEADER_BYTES
+        };
+        for at in (0..last).filter(|&at| is_in_header(at) || at % 499 == 0) {
+            let mut damaged = log.clone();
+            damaged[at] ^= 0xff;
+            assert!(first_damage(&damaged[..]).unwrap().is_some_and(|offset| offset <= at), "byte {at}");
+        }
+    }
+
+    #[test]
+    fn a_last_write_that_is_cut_off_or_has_a_hole_is_no_damage() {
+        let (mut log, last) = written("cut");
+        for length in (0..log.len()).step_by(499).chain([log.len()]) {
+            assert_eq!(first_damage(&log[..length]).unwrap(), None, "{length} bytes");
+        }
+        log[last..last + 512].fill(0);
+        assert_eq!(first_damage(&log[..]).unwrap(), None);
+    }
+}

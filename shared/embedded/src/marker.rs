@@ -1,0 +1,54 @@
+//! Empty files that say what a data folder is. Earlier releases ignore those that they do not know.
+
+use crate::data_dir::sync_folder;
+use crate::{OpenError, private};
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+/// What a data folder can be.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Marker {
+    /// Nothing has been written to it, so its database may be missing.
+    New,
+    /// It is a backup, which does not know the ids that were assigned after it.
+    Backup,
+    /// It is a backup that was served with an id range. That may have been a drill.
+    ServedBackup,
+    /// A restore into it has not ended.
+    Restoring,
+}
+
+impl Marker {
+    pub(crate) fn file(self, folder: &Path) -> PathBuf {
+        folder.join(match self {
+            Self::New => "new",
+            Self::Backup => "backup",
+            Self::ServedBackup => "served-backup",
+            Self::Restoring => "restoring",
+        })
+    }
+
+    /// Whether the folder has this marker.
+    pub fn is_in(self, folder: &Path) -> bool {
+        self.file(folder).is_file()
+    }
+
+    /// Marks the folder durably.
+    pub fn put(self, folder: &Path) -> Result<(), OpenError> {
+        let file = self.file(folder);
+        let made = private::file().create(true).truncate(false).open(&file);
+        made.and_then(|_| sync_folder(folder)).map_err(|error| OpenError::io(&file, "create the file", error))
+    }
+
+    /// Removes the marker durably, if the folder has it.
+    pub fn remove(self, folder: &Path) -> Result<(), OpenError> {
+        if !self.is_in(folder) {
+            return Ok(());
+        }
+        let file = self.file(folder);
+        match std::fs::remove_file(&file).and_then(|()| sync_folder(folder)) {
+            Err(error) if error.kind() != ErrorKind::NotFound => Err(OpenError::io(&file, "remove the file", error)),
+            _ => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,188 @@
+//! `registrar restore` and the repair (`docs/operate/backup-restore.md`).
+
+mod error;
+mod floor;
+mod old_data;
+mod serving;
+
+pub use error::RestoreError;
+pub(crate) use serving::before_serving;
+
+use crate::place::{DataPlace, store_over};
+use crate::signing_key::random_secret;
+use crate::upgrade;
+use floor::Floor;
+use futures_util::future::try_join_all;
+use old_data::OldData;
+use registrar_embedded::{Marker, RestoreCopy, is_data_folder};
+use registrar_formats::search::hint_of;
+use registrar_model::{IdRange, SchemaId};
+use registrar_registry::{ExporterChange, Registry, Settings};
+use registrar_store::{Keyring, Lineage, Repair, Store, StoreError};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// How many heads are written at a time. Those of a folder share one sync.
+const SIDE_BY_SIDE: usize = 30;
+
+/// What tells where ids go on. A backup cannot know the ids that were assigned after it.
+#[derive(Debug)]
+pub enum NextIds {
+    /// The counters of the data that the restore replaces.
+    After(DataPlace),
+    /// An id above all that were ever assigned.
+    From(SchemaId),
+}
+
+/// A restore.
+#[derive(Debug)]
+pub struct Restore {
+    /// The backup that is copied to `place`, which must then be a new folder.
+    pub backup: Option<PathBuf>,
+    /// The data to prepare.
+    pub place: DataPlace,
+    /// Where ids go on.
+    pub next_ids: NextIds,
+    /// The keys of sensitive metadata.
+    pub keys: Keyring,
+}
+
+/// What a restore has done.
+#[derive(Debug)]
+pub struct Restored {
+    /// The id from which new schemas are numbered; `None` if each region goes on in its own range.
+    pub first_id: Option<SchemaId>,
+    /// The repair of partial transactions.
+    pub repair: Repair,
+    /// The exporters that are paused now.
+    pub paused: Vec<String>,
+    /// Whether authentication is required only because the old data required it, so that there is no API key yet.
+    pub needs_key: bool,
+    /// What the restore could not rule out.
+    pub warnings: Vec<String>,
+}
+
+impl Restore {
+    /// Makes the data fit for writers. Until it has ended they take no new version, and it can be repeated.
+    pub async fn run(&self) -> Result<Restored, RestoreError> {
+        // The old data are read first, so that a wrong name leaves nothing behind.
+        let old = match &self.next_ids {
+            NextIds::After(place) => OldData::read(place, self).await?,
+            NextIds::From(_) => OldData::default(),
+        };
+        let DataPlace::Folder(folder) = &self.place else { return self.in_place(&old).await };
+        let restored = match &self.backup {
+            Some(backup) => self.by_copy(backup, folder, &old).await?,
+            None if is_data_folder(folder) => self.in_place(&old).await?,
+            None => return Err(RestoreError::NoData),
+        };
+        for marker in [Marker::ServedBackup, Marker::Backup, Marker::Restoring] {
+            marker.remove(folder)?;
+        }
+        Ok(restored)
+    }
+
+    async fn in_place(&self, old: &OldData) -> Result<Restored, RestoreError> {
+        let opened = self.place.connect(0).await.map_err(RestoreError::Open)?;
+        self.prepare(opened.with_keys(self.keys.clone()).store, old).await
+    }
+
+    async fn by_copy(&self, backup: &Path, folder: &Path, old: &OldData) -> Result<Restored, RestoreError> {
+        let copy = RestoreCopy::make(backup, folder, matches!(self.next_ids, NextIds::From(_)))?;
+        match self.prepare(store_over(Arc::new(copy.folder)).with_keys(self.keys.clone()), old).await {
+            Ok(mut restored) => {
+                if copy.is_cut_short {
+                    restored.warnings.push(format!(
+                        "the log of {} is damaged, and the writes after the damage are lost",
+                        backup.display()
+                    ));
+                }
+                Ok(restored)
+            }
+            Err(error) => Err(match RestoreCopy::discard(folder) {
+                Ok(()) => error,
+                Err(source) => RestoreError::CopyLeft { error: Box::new(error), source },
+            }),
+        }
+    }
+
+    async fn prepare(&self, store: Store, old: &OldData) -> Result<Restored, RestoreError> {
+        let own = own_lineage(&store).await?;
+        let is_folder = matches!(self.place, DataPlace::Folder(_));
+        let Floor { ids, first_id, warnings } = match &self.next_ids {
+            NextIds::From(id) => Floor::given(*id, &own, is_folder)?,
+            NextIds::After(_) => Floor::after(&old.lineage, &own, old.accept(&own, self)?, is_folder),
+        };
+        store.for_step().begin_restore(ids).await?;
+        if is_folder {
+            store.for_step().remember_range(ids.range.unwrap_or(IdRange::ALL)).await?;
+        }
+        let repair = repair(&store, false).await?;
+        catch_up(&store, &old.lineage, &own).await?;
+        let needs_key = old.requires_authentication && !store.for_step().has_access_items().await?;
+        if needs_key {
+            require_authentication(&store).await?;
+        }
+        let paused = pause_exporters(&store).await?;
+        store.for_step().forget_history().await?;
+        store.for_step().end_fetches().await?;
+        store.for_step().end_restore().await?;
+        Ok(Restored { first_id, repair, paused, needs_key, warnings })
+    }
+}
+
+/// Reads the data to restore. They may have lost their layout item, or all items, but they are not another program's.
+async fn own_lineage(store: &Store) -> Result<Lineage, RestoreError> {
+    if store.has_layout().await? {
+        upgrade::if_outdated(store).await?;
+    }
+    let own = store.lineage().await?;
+    if own.ids.is_none() && own.items > 0 && store.for_step().layout_of_remains().await?.is_none() {
+        return Err(RestoreError::NoData);
+    }
+    Ok(own)
+}
+
+/// Moves the counters and the numbers of versions as far as those of the old data.
+async fn catch_up(store: &Store, old: &Lineage, own: &Lineage) -> Result<(), StoreError> {
+    for (context, counter) in &old.counters {
+        store.for_step().catch_up_with(context, *counter).await?;
+    }
+    let lost: Vec<_> = old.versions_lost_in(own).collect();
+    for group in lost.chunks(SIDE_BY_SIDE) {
+        let store = store.for_step();
+        try_join_all(group.iter().map(|&(subject, version)| store.retire_versions(subject, version))).await?;
+    }
+    Ok(())
+}
+
+/// A backup from before the first key must not open the registry to everybody.
+async fn require_authentication(store: &Store) -> Result<(), RestoreError> {
+    let secret = random_secret().map_err(|error| RestoreError::Open(error.to_string()))?;
+    let begun = Registry::new(store.for_step(), Settings::default()).begin_policy(secret).await;
+    begun.map_err(RestoreError::Authentication)
+}
+
+/// Mends partial transactions, and then rebuilds the counts and the indexes.
+pub async fn repair(store: &Store, is_dry_run: bool) -> Result<Repair, StoreError> {
+    let registry = Registry::new(store.clone(), Settings::default());
+    let repair = registry.store().repair(&registry, is_dry_run).await?;
+    if !is_dry_run && store.for_step().has_layout().await? {
+        store.recount().await?;
+        store.complete_hints(hint_of).await?;
+        store.index_drafts().await?;
+    }
+    Ok(repair)
+}
+
+/// Returns the names of those that were running.
+async fn pause_exporters(store: &Store) -> Result<Vec<String>, RestoreError> {
+    let registry = Registry::new(store.for_step(), Settings::default());
+    let exporters = registry.store().exporters().await?;
+    let names: Vec<_> = exporters.into_iter().filter(|one| !one.is_paused).map(|one| one.name).collect();
+    for name in &names {
+        let paused = registry.change_exporter(name, ExporterChange::Pause).await;
+        paused.map_err(|source| RestoreError::Pause { name: name.clone(), source })?;
+    }
+    Ok(names)
+}

@@ -1,0 +1,67 @@
+//! The data that a restore replaces. They are believed only after a check, and no byte of them changes.
+
+use super::{Restore, RestoreError};
+use crate::place::DataPlace;
+use registrar_embedded::Marker;
+use registrar_store::{Keyring, Lineage};
+
+/// What the old data know and a backup cannot.
+#[derive(Default)]
+pub(super) struct OldData {
+    name: String,
+    pub(super) lineage: Lineage,
+    pub(super) requires_authentication: bool,
+}
+
+impl OldData {
+    pub(super) async fn read(place: &DataPlace, restore: &Restore) -> Result<Self, RestoreError> {
+        let old = place.to_string();
+        let is_source =
+            restore.backup.as_ref().is_some_and(|backup| is_same(place, &DataPlace::Folder(backup.clone())));
+        if is_source || is_same(place, &restore.place) || is_backup(place) {
+            return Err(RestoreError::OldIsBackup { old });
+        }
+        match Self::with_finding(place, restore.keys.clone()).await {
+            Ok((data, None)) => Ok(data),
+            Ok((_, Some(finding))) => Err(RestoreError::OldDamaged { old, finding }),
+            Err(source) => Err(RestoreError::OldUnreadable { old, source: Box::new(source) }),
+        }
+    }
+
+    async fn with_finding(place: &DataPlace, keys: Keyring) -> Result<(Self, Option<String>), RestoreError> {
+        let opened = place.connect_to_read(0).await.map_err(RestoreError::Open)?;
+        let store = opened.with_keys(keys).store.with_exact_hash(registrar_formats::content_hash);
+        let verification = store.verify().await?;
+        if verification.items == 0 {
+            return Err(RestoreError::NoData);
+        }
+        let requires_authentication = store.for_step().has_access_items().await?;
+        let data = Self { name: place.to_string(), lineage: store.lineage().await?, requires_authentication };
+        Ok((data, verification.violations.into_iter().next()))
+    }
+
+    /// Checks that these data went on after the restored ones, and returns the checksum by which a repeated restore knows that.
+    pub(super) fn accept(&self, own: &Lineage, restore: &Restore) -> Result<u64, RestoreError> {
+        let checksum = self.lineage.checksum(&restore.place.to_string());
+        // The first run has changed the restored data, so they are no longer an earlier state of the old ones.
+        let is_repeated = restore.backup.is_none()
+            && own.ids.is_some_and(|ids| {
+                ids.restored_after == Some(checksum) && (ids.is_restoring || self.lineage.has_ids_of(own))
+            });
+        if !is_repeated {
+            self.lineage.check_follows(own).map_err(|why| RestoreError::NoSuccessor { old: self.name.clone(), why })?;
+        }
+        Ok(checksum)
+    }
+}
+
+fn is_backup(place: &DataPlace) -> bool {
+    matches!(place, DataPlace::Folder(folder) if Marker::Backup.is_in(folder) || Marker::ServedBackup.is_in(folder))
+}
+
+/// A folder that does not exist is the same only by its name.
+fn is_same(one: &DataPlace, other: &DataPlace) -> bool {
+    let real =
+        |place: &DataPlace| if let DataPlace::Folder(folder) = place { folder.canonicalize().ok() } else { None };
+    one == other || (real(one).is_some() && real(one) == real(other))
+}

@@ -1,0 +1,35 @@
+//! The start of a writer over a folder that may be restored, or a backup.
+
+use super::{RestoreError, pause_exporters};
+use registrar_embedded::Marker;
+use registrar_model::IdRange;
+use registrar_store::{Store, StoreError};
+use std::path::Path;
+
+/// Stores the range that a folder is served with, and keeps a backup from changing the destinations of its original.
+pub(crate) async fn before_serving(folder: &Path, store: &Store, range: Option<IdRange>) -> Result<(), RestoreError> {
+    let stored = store.stored_ids();
+    if let Some(floor) = stored.floor
+        && let Some(range) = range.or(stored.range)
+        && range.last() < floor
+    {
+        return Err(StoreError::range_below(range, floor).into());
+    }
+    if let Some(range) = range {
+        store.remember_range(range).await?;
+    }
+    if !Marker::Backup.is_in(folder) {
+        return Ok(());
+    }
+    tracing::warn!(
+        "this folder is a backup, so version numbers, and ids of its range, that its original has assigned since may be used again; \
+         `registrar restore --old` prevents that"
+    );
+    for name in pause_exporters(store).await? {
+        tracing::warn!(
+            "exporter {name} is paused, because this folder is a backup; if it replaces its original, run `registrar exporters resume {name}`"
+        );
+    }
+    Marker::ServedBackup.put(folder)?;
+    Ok(Marker::Backup.remove(folder)?)
+}

@@ -1,0 +1,128 @@
+//! What the layout item says about new ids. Each new version reads it, so a restore also binds the processes that are running.
+
+use crate::table::Item;
+use crate::table::attributes::Attributes;
+use crate::{Fetched, Key, RefusalCause, Store, StoreError};
+use registrar_model::{IdRange, SchemaId};
+use std::sync::{MutexGuard, PoisonError};
+
+pub(crate) const FLOOR: &str = "fi";
+pub(crate) const FLOOR_OF_ALL: &str = "fa";
+pub(crate) const RANGE: &str = "ir";
+pub(crate) const IDENTITY: &str = "ri";
+pub(crate) const RESTORING: &str = "rs";
+pub(crate) const RESTORED_AFTER: &str = "ro";
+
+/// What the layout item says about new ids.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct StoredIds {
+    /// The id from which a restore goes on.
+    pub floor: Option<SchemaId>,
+    /// A floor that also closes each range below it, because nothing tells how far that range had come.
+    pub floor_of_all: Option<SchemaId>,
+    /// The range with which a folder was last served. A table has none, since each of its regions has its own.
+    pub range: Option<IdRange>,
+    /// A random number that the data shares only with its backups. Data that began before 0.5.0 has none.
+    pub identity: Option<u64>,
+    /// Whether a restore has begun and not ended.
+    pub is_restoring: bool,
+    /// The checksum of the old data that the last restore has accepted.
+    pub restored_after: Option<u64>,
+}
+
+impl StoredIds {
+    pub(crate) fn decode(layout: &Item) -> Result<Self, StoreError> {
+        let item = Attributes::of(layout);
+        Ok(Self {
+            floor_of_all: item.optional_number(FLOOR_OF_ALL)?.and_then(SchemaId::new),
+            floor: item.optional_number(FLOOR)?.and_then(SchemaId::new),
+            range: item.optional_text(RANGE)?.and_then(IdRange::parse),
+            identity: item.optional_number(IDENTITY)?,
+            restored_after: item.optional_number(RESTORED_AFTER)?,
+            is_restoring: item.flag(RESTORING)?,
+        })
+    }
+
+    /// The range of a process with this setting. A floor cuts only a range that contains it; any other is another region's.
+    pub fn applied_to(self, setting: IdRange) -> IdRange {
+        let range = if setting == IdRange::ALL { self.range.unwrap_or(setting) } else { setting };
+        let floor = [self.floor, self.floor_of_all].into_iter().flatten().filter(|&floor| range.contains(floor)).max();
+        floor.and_then(|floor| IdRange::new(floor, range.last())).unwrap_or(range)
+    }
+}
+
+impl Store {
+    /// The range from which this process draws ids.
+    pub fn id_range(&self) -> IdRange {
+        self.stored_ids().applied_to(self.shared.ids)
+    }
+
+    /// What the data said about ids when this process last read the layout.
+    pub fn stored_ids(&self) -> StoredIds {
+        self.known_ids().unwrap_or_default()
+    }
+
+    /// Whether this process has ever read or written the layout item.
+    pub fn has_seen_layout(&self) -> bool {
+        self.known_ids().is_some()
+    }
+
+    /// Refuses a new version unless the layout item, which is among the fetched ones, allows it.
+    pub fn check_ids(&self, fetched: &Fetched) -> Result<(), StoreError> {
+        let Some(layout) = fetched.item(&Key::Layout) else {
+            return if self.has_seen_layout() { Err(lost_layout()) } else { Ok(()) };
+        };
+        let read = StoredIds::decode(layout)?;
+        self.note_ids(read);
+        if read.is_restoring {
+            return Err(unsafe_ids(
+                "a restore has not ended; if it was stopped, run the same `registrar restore` again",
+            ));
+        }
+        if self.stored_ids().identity == read.identity { Ok(()) } else { Err(lost_layout()) }
+    }
+
+    /// Refuses to draw from a range in which a restore may have lost ids.
+    pub(crate) fn check_range(&self) -> Result<(), StoreError> {
+        let range = self.id_range();
+        match self.stored_ids().floor_of_all {
+            Some(floor) if range.last() < floor => Err(StoreError::range_below(range, floor)),
+            _ => Ok(()),
+        }
+    }
+
+    pub(crate) fn note_ids(&self, read: StoredIds) {
+        let mut known = self.known_ids();
+        let before = known.unwrap_or(read);
+        // Another process has taken an emptied table for a new one. Only a restore, which sets a floor, makes it this one's again.
+        let identity = if read.floor.is_some() { read.identity } else { before.identity };
+        // Reads may end in any order, and a floor never falls.
+        let floor = before.floor.max(read.floor);
+        let floor_of_all = before.floor_of_all.max(read.floor_of_all);
+        *known = Some(StoredIds { floor, floor_of_all, identity, ..read });
+    }
+
+    fn known_ids(&self) -> MutexGuard<'_, Option<StoredIds>> {
+        self.shared.stored_ids.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl StoreError {
+    /// The error of a process whose range has no id above the floor.
+    pub fn range_below(range: IdRange, floor: SchemaId) -> Self {
+        unsafe_ids(&format!(
+            "the id range {range} ends below {floor}, from which ids go on since a restore; set REGISTRAR_ID_RANGE to a higher range"
+        ))
+    }
+}
+
+pub(crate) fn lost_layout() -> StoreError {
+    unsafe_ids(
+        "the data has lost its META item, which says where ids go on; run `registrar restore` on it, or on a backup, with a --first-id \
+         above all ids that were ever assigned",
+    )
+}
+
+fn unsafe_ids(why: &str) -> StoreError {
+    StoreError::Refused(RefusalCause::UnsafeIds, why.to_owned())
+}

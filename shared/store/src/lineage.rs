@@ -1,0 +1,167 @@
+//! How far a registry has come, and whether one registry is a later state of another.
+
+use crate::schemas::counter::counter_at;
+use crate::subjects::head::{HIGHEST, LOST_THROUGH, REVISION};
+use crate::subjects::key::HEAD;
+use crate::table::attributes::{Attributes, optional_version};
+use crate::table::{Address, Item};
+use crate::verify::subject_of;
+use crate::versions::key::VERSION_PREFIX;
+use crate::{Counter, Key, Store, StoreError, StoredIds, VersionRow};
+use registrar_model::{ContextName, SchemaId, Sha256Hash, Subject, Version};
+use std::collections::BTreeMap;
+use std::fmt;
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+/// The numbers of a registry that only grow, and what its versions are.
+#[derive(Debug, Default)]
+pub struct Lineage {
+    /// `None` if the data has no layout item.
+    pub ids: Option<StoredIds>,
+    /// The counters of all contexts and ranges.
+    pub counters: Vec<(ContextName, Counter)>,
+    /// The number of items.
+    pub items: usize,
+    subjects: BTreeMap<Subject, History>,
+    /// The revisions of settings and API keys, by partition.
+    settings: BTreeMap<String, u64>,
+}
+
+#[derive(Debug, Default)]
+struct History {
+    revision: u64,
+    /// The highest number that was given out, lost ones included.
+    highest: Option<Version>,
+    rows: BTreeMap<Version, Row>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+struct Row {
+    schema: (SchemaId, Sha256Hash),
+    created_at_revision: u64,
+    /// `None` after a soft delete, which replaces the time.
+    written: Option<u64>,
+}
+
+/// Why data is not the registry that went on after a backup.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Stranger {
+    /// It has another identity, or other versions.
+    Another,
+    /// It lacks something that the backup has.
+    Behind,
+    /// It has nothing that the backup lacks.
+    Unchanged,
+}
+
+impl fmt::Display for Stranger {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Another => "is another registry than the restored data, so it is not their successor",
+            Self::Behind => "has assigned fewer ids or versions than the restored data, so it is not their successor",
+            Self::Unchanged => "has no write that the restored data lack, so it cannot be told from a copy of them",
+        })
+    }
+}
+
+impl Store {
+    /// Scans the table. It needs no key.
+    pub async fn lineage(&self) -> Result<Lineage, StoreError> {
+        let mut lineage = Lineage::default();
+        self.scan_each(|address, item| lineage.add(address, &item)).await?;
+        Ok(lineage)
+    }
+}
+
+impl Lineage {
+    fn add(&mut self, address: Address, item: &Item) -> Result<(), StoreError> {
+        self.items += 1;
+        if address == Key::Layout.address() {
+            self.ids = Some(StoredIds::decode(item)?);
+        }
+        let Address { pk, sk } = address;
+        self.counters.extend(counter_at(&pk, item)?);
+        let attributes = Attributes::of(item);
+        if (pk.starts_with("CFG/") || pk.starts_with("KEY/")) && item.get(REVISION).is_some() {
+            self.settings.insert(pk.clone(), attributes.count(REVISION)?);
+        }
+        let Some(subject) = subject_of(&(pk, sk.clone())) else { return Ok(()) };
+        if sk == HEAD {
+            let history = self.subjects.entry(subject).or_default();
+            history.revision = attributes.count(REVISION)?;
+            history.highest = optional_version(&attributes, HIGHEST)?.max(optional_version(&attributes, LOST_THROUGH)?);
+        } else if sk.starts_with(VERSION_PREFIX) {
+            let VersionRow { version, id, hash, created_at_revision, written, deleted, .. } = VersionRow::decode(item)?;
+            let row = Row { schema: (id, hash), created_at_revision, written: (!deleted).then_some(written) };
+            self.subjects.entry(subject).or_default().rows.insert(version, row);
+        }
+        Ok(())
+    }
+
+    /// Checks that this is a later state of the registry that `backup` was taken from.
+    pub fn check_follows(&self, backup: &Self) -> Result<(), Stranger> {
+        let ids = self.ids.unwrap_or_default();
+        let contradicts = |(_, _, own, other): (_, _, &Row, &Row)| own.contradicts(other);
+        if backup.ids.is_some_and(|backup| backup.identity != ids.identity) || self.shared_rows(backup).any(contradicts)
+        {
+            return Err(Stranger::Another);
+        }
+        if !self.has_reached(backup) || ids.floor < backup.ids.unwrap_or_default().floor {
+            return Err(Stranger::Behind);
+        }
+        if backup.has_reached(self) && backup.settings == self.settings { Err(Stranger::Unchanged) } else { Ok(()) }
+    }
+
+    fn has_reached(&self, other: &Self) -> bool {
+        let revision = |subject| self.subjects.get(subject).map_or(0, |history| history.revision);
+        self.has_ids_of(other) && other.subjects.iter().all(|(subject, history)| revision(subject) >= history.revision)
+    }
+
+    /// Whether each counter of `other` has come at least as far here.
+    pub fn has_ids_of(&self, other: &Self) -> bool {
+        let own: BTreeMap<_, _> = self.counters.iter().map(|(context, one)| ((context, one.first), one.last)).collect();
+        other.counters.iter().all(|(context, one)| own.get(&(context, one.first)) >= Some(&one.last))
+    }
+
+    /// For each subject, the highest number that was given out here and that `backup` lacks.
+    pub fn versions_lost_in<'a>(&'a self, backup: &'a Self) -> impl Iterator<Item = (&'a Subject, Version)> {
+        self.subjects.iter().filter_map(|(subject, history)| {
+            let is_lost = |version: &Version| backup.row(subject, *version).is_none();
+            Some((subject, history.rows.keys().copied().chain(history.highest).filter(is_lost).max()?))
+        })
+    }
+
+    /// The versions that are another schema in `backup`, because they were deleted permanently or imported over since.
+    pub fn versions_replaced_since<'a>(&'a self, backup: &'a Self) -> impl Iterator<Item = (&'a Subject, Version)> {
+        let replaced = self.shared_rows(backup).filter(|(_, _, own, other)| own.schema.1 != other.schema.1);
+        replaced.map(|(subject, version, ..)| (subject, version))
+    }
+
+    fn row(&self, subject: &Subject, version: Version) -> Option<&Row> {
+        self.subjects.get(subject)?.rows.get(&version)
+    }
+
+    fn shared_rows<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = (&'a Subject, Version, &'a Row, &'a Row)> {
+        self.subjects.iter().flat_map(move |(subject, history)| {
+            history
+                .rows
+                .iter()
+                .filter_map(move |(&version, own)| Some((subject, version, own, other.row(subject, version)?)))
+        })
+    }
+
+    /// A number that stands for this state together with a name.
+    pub fn checksum(&self, name: &str) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        format!("{name} {:?} {:?}", self.ids, self.subjects).hash(&mut hasher);
+        hasher.finish() >> 16
+    }
+}
+
+impl Row {
+    /// One revision of a subject writes one row, so two histories that differ there have forked.
+    fn contradicts(&self, other: &Self) -> bool {
+        let has_other_time = self.written.zip(other.written).is_some_and(|(own, other)| own != other);
+        self.created_at_revision == other.created_at_revision && (self.schema != other.schema || has_other_time)
+    }
+}

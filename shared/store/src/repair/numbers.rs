@@ -1,0 +1,48 @@
+//! The numbers of lost versions, which no other schema may get: a reference or a client may still name them.
+
+use super::mending::Mending;
+use crate::references::key::PIN_PREFIX;
+use crate::subjects::head::{LOST_THROUGH, REVISION};
+use crate::subjects::key::HEAD;
+use crate::{Key, Pin, StoreError};
+use registrar_model::{Subject, Version};
+use std::collections::BTreeSet;
+
+type Numbers = BTreeSet<(Subject, Version)>;
+
+impl Mending {
+    /// The versions that any item tells of, except those of a permanent delete that is under way.
+    pub(super) fn traces_of_versions(&self) -> Result<Numbers, StoreError> {
+        let mut traces: Numbers = self.witnesses()?.into_iter().map(|one| (one.subject, one.version)).collect();
+        for (subject, item) in self.of_subjects(PIN_PREFIX) {
+            let version = Pin::decode(&subject, &item)?.key.version;
+            traces.insert((subject, version));
+        }
+        for (subject, row) in self.rows()? {
+            traces.extend(row.targets.into_iter().map(|target| (target.subject, target.version)));
+            traces.insert((subject, row.version));
+        }
+        for (subject, _) in self.of_subjects(HEAD) {
+            let head = self.head(&subject)?;
+            if head.purge_revision.is_some() {
+                traces.retain(|(other, _)| *other != subject);
+            } else {
+                traces.extend(head.highest.map(|version| (subject, version)));
+            }
+        }
+        Ok(traces)
+    }
+
+    /// Notes in the heads which of these versions have no row.
+    pub(super) fn retire_lost(&mut self, traces: Numbers) {
+        for (subject, version) in traces {
+            let head = Key::Head(subject.clone());
+            let is_retired = self.count(&head, LOST_THROUGH) >= version.get().into();
+            if !is_retired && self.get(&Key::Version(subject.clone(), version)).is_none() {
+                self.raise(&head, LOST_THROUGH, version.get().into());
+                self.raise(&head, REVISION, 1);
+                self.note(format!("{subject} version {version} is lost; only an import can use that number again"));
+            }
+        }
+    }
+}

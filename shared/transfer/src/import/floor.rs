@@ -1,0 +1,113 @@
+//! The first write of an import that restores: from then on, the target gives no new schema an id that the source has given out.
+
+use super::ImportOptions;
+use crate::api::{Api, is_refusal};
+use crate::inventory::Inventory;
+use registrar_api::{MAX_RESERVED_CONTEXTS, ReservedIds};
+use registrar_client::{Error, ErrorKind, calls};
+use registrar_model::ContextName;
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// The ids of the whole source, whatever part of it is copied.
+#[derive(Default)]
+pub(super) struct GivenIds {
+    /// The floor of a source that was restored.
+    pub(super) floor: Option<u32>,
+    /// By the contexts of the target.
+    pub(super) highest: BTreeMap<ContextName, u32>,
+}
+
+impl GivenIds {
+    /// Refuses a `--first-id` that the source or the target rules out.
+    pub(super) async fn check(&self, api: &Api, options: &ImportOptions, target: &Inventory) -> Result<(), Error> {
+        let Some(first_id) = options.first_id else { return Ok(()) };
+        let last = self.highest.values().copied().max().unwrap_or(0);
+        if first_id <= last {
+            return Err(ErrorKind::Usage
+                .because(format!("--first-id {first_id} is too low: the source has assigned id {last}")));
+        }
+        if target.catalog.is_none() {
+            return Err(
+                ErrorKind::NeedsRegistrar.because("--first-id needs a registrar as the target; nothing is written")
+            );
+        }
+        let range = super::reservation::range(api).await?;
+        if first_id > range.last().get() {
+            return Err(
+                ErrorKind::Usage.because(format!("--first-id {first_id} is above the id range of the target, {range}"))
+            );
+        }
+        Ok(())
+    }
+
+    /// Says what a backup cannot know.
+    pub(super) fn warnings(&self, first_id: Option<u32>) -> Vec<String> {
+        let versions = "warning: version numbers that were assigned after the export may be used again".to_owned();
+        if first_id.is_some() {
+            return vec![versions];
+        }
+        let lowest = self.floor.unwrap_or(1);
+        let from = |(context, id): (&ContextName, &u32)| {
+            format!("from {} on in context {}", id.saturating_add(1).max(lowest), context.as_str())
+        };
+        let mut places: Vec<_> = self.highest.iter().map(from).collect();
+        places.push(format!("from {lowest} on in any other context"));
+        let ids = format!(
+            "warning: ids that were assigned after the export may be given out again, {}; to prevent that, run this command with a \
+             --first-id above all ids that were ever assigned, before any producer writes",
+            places.join(", ")
+        );
+        vec![ids, versions]
+    }
+
+    /// Stores the floor, and for a restore the counters. `replaces` says that the target takes the place of the source.
+    pub(super) async fn reserve(
+        &self,
+        api: &Api,
+        options: &ImportOptions,
+        target: &mut Inventory,
+        replaces: bool,
+    ) -> Result<(), Error> {
+        // A part that joins other schemas brings no floor for all their contexts.
+        let is_whole = options.only.is_empty() && options.mapping.map_context.is_empty();
+        let floor = options.first_id.max(if replaces || is_whole { self.floor } else { None });
+        if let Some(first_id) = floor.filter(|&floor| Some(floor) > target.first_id) {
+            match send(api, target, ReservedIds { first_id: floor, ..ReservedIds::default() }).await? {
+                None => self.highest.keys().for_each(|context| target.raise(context, first_id.saturating_sub(1))),
+                Some(why) if options.first_id.is_some() => {
+                    return Err(format!("the target does not take --first-id, so nothing is written: {why}").into());
+                }
+                Some(why) => (options.note)(&format!(
+                    "warning: a restore of the source has lost ids below {first_id}, which a new context of the target may give out again: {why}"
+                )),
+            }
+        }
+        if !replaces || !options.is_of_export {
+            return Ok(());
+        }
+        let behind: Vec<_> =
+            self.highest.iter().filter(|&(context, id)| target.highest_ids.get(context) < Some(id)).collect();
+        for group in behind.chunks(MAX_RESERVED_CONTEXTS) {
+            let highest_ids = group.iter().map(|&(context, &id)| (context.as_str().to_owned(), id)).collect();
+            if let Some(why) = send(api, target, ReservedIds { first_id: None, highest_ids }).await? {
+                (options.note)(&format!(
+                    "warning: the target may give out any id of the export that it has not imported: {why}"
+                ));
+                break;
+            }
+            for &(context, &id) in group {
+                target.raise(context, id);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns the reason if the target refuses.
+async fn send(api: &Api, target: &Inventory, ids: ReservedIds) -> Result<Option<String>, Error> {
+    if target.catalog.is_none() {
+        return Ok(Some("only a registrar can reserve ids".to_owned()));
+    }
+    api.attempt(calls::restore(json!({ "part": "ids", "value": ids })), is_refusal).await
+}
