@@ -1,4 +1,5 @@
 """No restore or repair lets a lost id be assigned again."""
+import base64
 import json
 
 import boto3
@@ -6,6 +7,8 @@ import pytest
 
 from copying import schema
 from exporting import Registry, until
+from serve.stub import Response, forward
+from tables import Tables
 
 
 def end(server):
@@ -33,7 +36,7 @@ def test_a_restored_folder_goes_on_above_the_lost_ids_in_every_context(lost, ser
     assert done.returncode == 0 and f"ids from {first}" in done.stdout, done
     registry, copy = Registry(serve("--data", tmp_path / "new").url), Registry(serve().url)
     assert registrar("import", "--from", registry.url, "--url", copy.url).returncode == 0
-    assert copy.register("x", schema(9))["id"] == first
+    assert [copy.register(name, schema(9))["id"] for name in ("x", ":.later:x")] == [first, first]
     assert [registry.register(name, schema(9))["id"] for name in ("x", ":.later:x")] == [first, first]
     assert registry.ask("GET", f"/x/changes?after={lost}")[0] == 410
 
@@ -74,7 +77,7 @@ def test_a_served_backup_starts_with_its_exporters_paused(serve, registrar, tmp_
     settings = {"REGISTRAR_EXPORTER_DESTINATIONS": destination.url}
     Registry(serve("--data", tmp_path / "data", env=settings).url).export(destination.url)
     registrar("backup", "--data", "data", "drill")
-    drill = Registry(serve("--data", tmp_path / "drill", env=settings).url)
+    drill = Registry(serve("--data", tmp_path / "drill", env=settings | {"REGISTRAR_ID_RANGE": "1000-1999"}).url)
     assert drill.status()["state"] == "PAUSED"
     drill.register("a", schema(1))
     drill.do("PUT", "/exporters/copy/resume")
@@ -98,3 +101,120 @@ def test_a_table_with_a_missing_row_is_exported_in_part_then_repaired_and_restor
     for ids, first in (("1-999", 70), ("1000-1999", 1000)):
         registry = Registry(serve(*place, env={"REGISTRAR_ID_RANGE": ids}).url)
         assert [registry.register("a", schema(mark))["id"] for mark in (1, ids)] == [2, first]
+
+
+def contents(folder):
+    return {path.name: path.read_bytes() for path in folder.iterdir() if not path.name.endswith("-shm")}
+
+
+@pytest.mark.usefixtures("lost")
+def test_reading_changes_no_byte(serve, registrar, tmp_path):
+    crashed = serve("--data", tmp_path / "data")
+    Registry(crashed.url).register("a", schema(4))
+    crashed.kill()
+    before = [contents(tmp_path / name) for name in ("data", "monday")]
+    for command in ("verify --data data", "verify --data monday --repair --dry-run", "backup --data data one", "backup --data monday two",
+                    "restore monday --data new --old data"):
+        assert registrar(*command.split()).returncode == 0, command
+    drill = serve("--data", tmp_path / "monday")
+    status, refusal = Registry(drill.url).ask("POST", "/subjects/x/versions", {"schema": '"int"'})
+    assert Registry(drill.url).get("/subjects") == ["a"] and status == 500 and "registrar restore" in refusal["message"]
+    end(drill)
+    assert [contents(tmp_path / name) for name in ("data", "monday")] == before
+    restored = Registry(serve("--data", tmp_path / "new").url)
+    assert restored.register("a", schema(5))["version"] == 3
+    referrer = {"schema": '"R"', "references": [{"name": "R", "subject": "a", "version": 2}]}
+    assert "lost in a restore" in restored.ask("POST", "/subjects/r/versions", referrer)[1]["message"]
+
+
+@pytest.mark.usefixtures("lost")
+def test_another_registry_with_the_same_schemas_is_no_successor(serve, registrar, tmp_path):
+    other = serve("--data", tmp_path / "other")
+    for mark in (1, 2, 3):
+        Registry(other.url).register("a", schema(mark))
+    end(other)
+    done = registrar("restore", "monday", "--data", "new", "--old", "other")
+    assert done.returncode == 1 and "another registry" in done.stderr and "--first-id" in done.stderr, done
+
+
+@pytest.mark.usefixtures("lost")
+def test_a_restored_drill_is_no_successor(registrar):
+    assert registrar("restore", "monday", "--data", "drill", "--old", "data").returncode == 0
+    done = registrar("restore", "monday", "--data", "new", "--old", "drill")
+    assert done.returncode == 1 and "--first-id" in done.stderr, done
+
+
+def test_a_damaged_log_is_refused_and_the_advice_saves_what_precedes_it(serve, registrar, tmp_path):
+    server, log = serve("--data", tmp_path / "data"), tmp_path / "data/items.db-wal"
+    Registry(server.url).register("a", schema(1))
+    sound = log.stat().st_size
+    for name in "bc":
+        Registry(server.url).register(name, schema(name))
+    server.kill()
+    log.write_bytes(log.read_bytes()[:sound] + bytes(4096) + log.read_bytes()[sound + 4096:])
+    for command in ("serve --listen 127.0.0.1:0", "verify", "backup copy", "upgrade"):
+        done = registrar(*command.split(), "--data", "data")
+        assert done.returncode == 1 and "restore FOLDER --data NEW --first-id ID" in done.stderr, done
+    done = registrar("restore", "data", "--data", "new", "--first-id", "9")
+    assert done.returncode == 0 and "after the damage are lost" in done.stderr, done
+    assert Registry(serve("--data", tmp_path / "new").url).get("/subjects") == ["a"]
+
+
+@pytest.mark.usefixtures("lost")
+@pytest.mark.parametrize("form", ["bundle", "folder"])
+def test_an_export_warns_of_later_ids_and_keeps_the_floor(serve, registrar, tmp_path, form):
+    registrar("restore", "monday", "--data", "new", "--first-id", "500")
+    source, copy = Registry(serve("--data", tmp_path / "new").url), Registry(serve().url)
+    source.register("b", schema(7))
+    assert registrar("export", f"--{form}", "saved", "--url", source.url).returncode == 0
+    load = ["import", f"--from-{form}", "saved", "--only", "a", "--url", copy.url]
+    assert registrar(*load, "--first-id", "500").returncode == 2 and copy.get("/subjects") == []
+    done = registrar(*load)
+    assert done.returncode == 0 and "from 501 on" in done.stderr and "--first-id" in done.stderr, done
+    assert [copy.register(name, schema(9))["id"] for name in ("x", ":.later:x")] == [501, 500]
+    assert registrar(*load, "--first-id", "900").returncode == 0 and copy.register("y", schema(10))["id"] == 900
+
+
+def test_a_running_server_gives_no_id_from_an_emptied_table_or_below_a_floor(serve, registrar, dynamodb):
+    tables = Tables(dynamodb)
+    table = tables.new()
+    registry = Registry(serve(*tables.flags(table), env={"REGISTRAR_ID_RANGE": "1000-1999"}).url)
+
+    def refusal():
+        return registry.ask("POST", "/subjects/x/versions", {"schema": '"int"'})[1]["message"]
+
+    registry.register("a", schema(1))
+    assert "too low" in registrar("restore", *tables.flags(table), "--first-id", "500").stderr
+    tables.remove(table, tables.items(table))
+    assert "--first-id" in refusal()
+    assert registrar("restore", *tables.flags(table), "--first-id", "1500").returncode == 0
+    assert registry.register("a", schema(2))["id"] == 1500
+    assert registrar("restore", *tables.flags(table), "--first-id", "5000").returncode == 0
+    assert "REGISTRAR_ID_RANGE" in refusal()
+
+
+def test_commands_decrypt_the_data_keys_of_a_stack(serve, registrar, stub, dynamodb):
+    tables, kms = Tables(dynamodb), stub(lambda _: Response({"Plaintext": base64.b64encode(bytes(range(32))).decode()}))
+    place, stack = tables.flags(tables.new()), {"REGISTRAR_KMS_DATA_KEYS": "winter:d3JhcHBlZA==", "REGISTRAR_KMS_ENDPOINT": kms.url}
+    server = serve(*place, env=stack)
+    Registry(server.url).register("a", schema(1), metadata={"properties": {"token": "swordfish"}, "sensitive": ["token"]})
+    end(server)
+    assert "REGISTRAR_KMS_DATA_KEYS" in registrar("verify", *place).stderr
+    for command in ("restore --first-id 9", "verify --repair", "upgrade"):
+        assert registrar(*command.split(), *place, env=stack).returncode == 0, command
+
+
+@pytest.mark.long
+def test_a_repair_does_not_take_a_failed_read_for_a_lost_reference(serve, registrar, stub, dynamodb):
+    tables = Tables(dynamodb)
+    table = tables.new()
+    server = serve(*tables.flags(table))
+    Registry(server.url).register("a", schema(1))
+    Registry(server.url).register("b", ["null", "R"], references=[{"name": "R", "subject": "a", "version": 1}])
+    end(server)
+    tables.remove(table, [("./S/b", "V#0000000001")])
+    throttled = Response({"__type": "ThrottlingException"}, 400)
+    proxy = stub(lambda request: throttled if b"./S/a" in request.body else forward(dynamodb, request))
+    before = tables.items(table)
+    assert registrar("verify", "--repair", "--table", table, "--endpoint", proxy.url).returncode == 1
+    assert tables.items(table) == before

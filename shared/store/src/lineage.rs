@@ -52,6 +52,8 @@ pub enum Stranger {
     Behind,
     /// It has nothing that the backup lacks.
     Unchanged,
+    /// It was restored after the backup, and has assigned no id since.
+    Unused,
 }
 
 impl fmt::Display for Stranger {
@@ -59,6 +61,7 @@ impl fmt::Display for Stranger {
         f.write_str(match self {
             Self::Another => "is another registry than the restored data, so it is not their successor",
             Self::Behind => "has assigned fewer ids or versions than the restored data, so it is not their successor",
+            Self::Unused => "was restored itself and has assigned no id since, so it cannot be told from a drill",
             Self::Unchanged => "has no write that the restored data lack, so it cannot be told from a copy of them",
         })
     }
@@ -108,6 +111,12 @@ impl Lineage {
         }
         if !self.has_reached(backup) || ids.floor < backup.ids.unwrap_or_default().floor {
             return Err(Stranger::Behind);
+        }
+        if let Some(floor) = ids.floor
+            && ids.floor != backup.ids.unwrap_or_default().floor
+            && self.counters.iter().all(|(_, counter)| counter.last < floor.get().into())
+        {
+            return Err(Stranger::Unused);
         }
         if backup.has_reached(self) && backup.settings == self.settings { Err(Stranger::Unchanged) } else { Ok(()) }
     }

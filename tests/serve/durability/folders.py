@@ -112,7 +112,7 @@ def backup_beside_writers():
             done.set()
         checks.equal([writer.exception() for writer in writers], [None] * 4, "no write fails during a backup")
         checks.true(copied.returncode == 0 and "items copied" in copied.stdout, "a running folder is copied", copied.stderr)
-        with Serve(*ANY, "--data", work + "/copy") as restored:
+        with Serve(*ANY, "--data", work + "/copy", env={"REGISTRAR_ID_RANGE": "1000000-2000000"}) as restored:
             client = Http(restored.url)
             ids = {name: client.post("/subjects/" + name, record(name)).json["id"] for name in client.get("/subjects").json}
             checks.true(before.items() <= ids.items() <= acknowledged.items(), "the copy has all that was acknowledged before")

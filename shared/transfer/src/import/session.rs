@@ -205,7 +205,7 @@ impl<'a> Session<'a> {
         wanted.given.check(&self.api, self.options, target).await?;
         let is_resumed =
             self.held() > 0 && target.versions.keys().all(|key| wanted.inventory.versions.contains_key(key));
-        let replaces = target.versions.is_empty() || is_resumed;
+        let replaces = target.versions.is_empty() || is_resumed || self.options.first_id.is_some();
         if replaces && self.options.is_of_export {
             self.say_once(wanted.given.warnings(self.options.first_id));
         }
