@@ -57,6 +57,23 @@ Resources:
               ["registrar", "registrar_schemas", "table", "${TableName}", "type", "PROTOBUF"]]}}
         ]}
 
+  TableOutageAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasAlarms
+    Properties:
+      AlarmDescription: The table has an outage and only cached reads are answered
+      Namespace: registrar
+      MetricName: registrar_table_unavailable_total
+      Dimensions: [{ Name: table, Value: !Ref TableName }]
+      Statistic: Sum
+      Period: 60
+      ComparisonOperator: GreaterThanOrEqualToThreshold
+      Threshold: 1
+      EvaluationPeriods: 3
+      DatapointsToAlarm: 2
+      TreatMissingData: notBreaching
+      AlarmActions: [!Ref AlarmTopicArn]
+
   DeadlineAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms

@@ -19,6 +19,11 @@ groups:
         for: 2m
         labels: { service: registrar }
         annotations: { summary: At least 1 % of the responses take 3 seconds or more }
+      - alert: TableOutageAlarm
+        expr: sum by (job) (rate(registrar_table_unavailable_total[5m])) > 0
+        for: 2m
+        labels: { service: registrar }
+        annotations: { summary: The table has an outage and only cached reads are answered }
       - alert: DeadlineAlarm
         expr: sum by (job) (rate(registrar_deadlines_total[5m])) > 0
         for: 2m

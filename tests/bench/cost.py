@@ -25,6 +25,8 @@ TARGETS = 0.45, 0.25
 CLIENT_ROWS = ["read a schema by id", "read a schema by id and subject", "read a schema by guid", "read the latest version",
                "register again", "look a schema up", "check against all versions"]
 HOURS, DAYS, STARTS_A_DAY, COLD_MS = 730, 730 / 24, 1_000 * 3, 100
+# The layout, the policy, and an eventually consistent page of 200 keys of 300 bytes.
+START_READ_UNITS = 10
 A_DAY = {"register again": STARTS_A_DAY * 5, "read a schema by id and subject": STARTS_A_DAY * 20,
          "read the latest version": STARTS_A_DAY * 5, "check against all versions": 2_000, "register the next version": 200}
 FRONTS = ["function URL", "load balancer", "REST API"]
@@ -83,6 +85,8 @@ def example(rows):
     named = {row["name"]: row for row in rows}
     lines = [[name, count, *(dollars * count * DAYS / 1e6 for dollars in mixed(named[name]))] for name, count in A_DAY.items()]
     lines.append(["cold starts", STARTS_A_DAY, *[STARTS_A_DAY * DAYS * COLD_MS / 1_000 * MEMORY_GB * PRICE["gb_second"]] * 3])
+    first = START_READ_UNITS * PRICE["read_units"] + PRICE["write_units"]
+    lines.append(["their reads, and the first use of a key", STARTS_A_DAY, *[STARTS_A_DAY * DAYS * first / 1e6] * 3])
     by_use = [sum(line[column] for line in lines) for column in (2, 3, 4)]
     fixed = [PRICE["storage"] + hourly * HOURS for hourly in (0, PRICE["balancer_hour"], 0)]
     lines += [["1 GB of data, and the load balancer's hours", "", *fixed], ["**registrar**", "", *map(sum, zip(by_use, fixed))]]

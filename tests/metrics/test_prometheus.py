@@ -20,6 +20,7 @@ FAULTS = {
     "ServerErrorAlarm": {'registrar_requests_total{status="200"}': "0+98x10", 'registrar_requests_total{status="503"}': "0+2x10"},
     "LatencyAlarm": {f'registrar_request_duration_seconds_bucket{{le="{le}"}}': f"0+{count}x10"
                      for le, count in (("5", 90), ("10", 100), ("+Inf", 100))},
+    "TableOutageAlarm": {"registrar_table_unavailable_total": "0+1x10"},
     "DeadlineAlarm": {"registrar_deadlines_total": "0+1x10"},
     "ConflictAlarm": {"registrar_conflicts_total": "0+700x10"},
     "RetryAlarm": {"registrar_retries_total": "0+700x10"},

@@ -44,7 +44,7 @@ pub enum ErrorCode {
     TooManyRequests = 429,
     /// a bug; the log has the cause
     Internal = 500,
-    /// the keys of the token's issuer cannot be fetched, or `/ready` cannot read the table; try again
+    /// the table is unavailable, or the keys of the token's issuer cannot be fetched; try again
     Unavailable = 503,
     /// the principal may not do this; `registrar auth explain` says why
     ///

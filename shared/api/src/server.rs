@@ -15,7 +15,7 @@ pub struct Empty {}
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Health<'a> {
-    /// Always `UP`.
+    /// `UP`; from `/ready` during an outage of the table, `degraded`.
     pub status: Text<'a>,
 }
 

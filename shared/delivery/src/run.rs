@@ -36,7 +36,9 @@ pub async fn keep_running(store: Store, consumer: Arc<dyn Consumer>, poll: Optio
             Ok(Next::Idle) => None,
             Ok(Next::After(time)) => Some(time),
             Err(error) => {
-                tracing::warn!(consumer = consumer.name(), %error, "a step has failed, and is repeated");
+                if !store.is_down() {
+                    tracing::warn!(consumer = consumer.name(), %error, "a step has failed, and is repeated");
+                }
                 sleep(AFTER_ERROR).await;
                 continue;
             }

@@ -119,9 +119,10 @@ pub(crate) async fn init(
     let metrics = EmbeddedMetrics::install(&connection.table, &settings.http.values).map_err(InitError)?;
     let epilogue = Epilogue { metrics, traces: settings.http.telemetry.traces.clone() };
     let missing = Missing::default();
+    let name = connection.table.clone();
     let table =
         Observed { table: Arc::new(DynamoDb::connect(connection, &Runtime::system())), observer: missing.clone() };
-    let store = Store::new(counted(Arc::new(table)), Runtime::system());
+    let store = Store::new(counted(Arc::new(table)), Runtime::system()).with_outage_watch(&name);
     let writes = access == Access::All && !settings.http.replica;
     let keys = both_waits(end, data_keys(&store, &lookup), store.check_layout(writes)).await?;
     if let Some(listed) = listed_keys(&keys, &lookup)? {
@@ -130,7 +131,7 @@ pub(crate) async fn init(
     let store = store.with_keys(keys.keyring);
     let wants_feed = writes && settings.http.values.get(&declared::REGISTRAR_CHANGES);
     let service = service(Registry::new(store.clone(), settings.registry), settings.http);
-    if timeout_at(end, service.prepare()).await.is_err() {
+    if !store.is_down() && timeout_at(end, service.prepare()).await.is_err() {
         tracing::warn!("the policy was not read at init");
     }
     if store.saw_fetch_record() && timeout_at(end, service.end_incomplete_usage()).await.is_err() {
@@ -228,7 +229,8 @@ async fn both_waits(
         .await
         .map_err(|_| InitError(format!("{}: KMS did not respond at init", keys::VARIABLE)))??;
     match timeout_at(end, table).await {
-        Ok(Ok(())) => {}
+        // The outage is in the log already.
+        Ok(Ok(()) | Err(StoreError::Unavailable { .. })) => {}
         Ok(Err(error @ StoreError::Broken(_))) => return Err(InitError(error.to_string())),
         Ok(Err(error)) if is_bad_certificate(&error) => return Err(InitError(error.to_string())),
         Ok(Err(error)) => tracing::error!(%error, "the table could not be read at init"),

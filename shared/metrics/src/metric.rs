@@ -26,6 +26,8 @@ pub enum Metric {
     Retries,
     Conflicts,
     Deadlines,
+    TableUnavailable,
+    StaleResponses,
     Subjects,
     Versions,
     Schemas,
@@ -115,6 +117,18 @@ impl Metric {
             Self::Conflicts => {
                 ("registrar_conflicts_total", Counter, &[], "Operations that conflicted with a concurrent write")
             }
+            Self::TableUnavailable => (
+                "registrar_table_unavailable_total",
+                Counter,
+                &[],
+                "Table requests that were given up because of an outage",
+            ),
+            Self::StaleResponses => (
+                "registrar_stale_responses_total",
+                Counter,
+                &[],
+                "Cached responses that were sent unconfirmed during an outage of the table",
+            ),
             Self::Deadlines => (
                 "registrar_deadlines_total",
                 Counter,

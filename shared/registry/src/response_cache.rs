@@ -107,10 +107,11 @@ impl Registry {
     }
 
     /// What the response of a traced request depends on; `None` if it cannot be cached. A denial is logged, so its request always runs.
-    pub fn dependencies(&self) -> Option<(CacheDependencies, RecordedChecks)> {
+    /// Without dependencies no read can confirm the response, and it serves only during an outage.
+    pub fn dependencies(&self) -> Option<(Option<CacheDependencies>, RecordedChecks)> {
         let recorded = self.with_recorded_checks(std::mem::take)?;
         let is_denied = self.permissions().is_some_and(|permissions| permissions.denial.get().is_some());
-        Some((self.store.dependencies().filter(|_| !is_denied)?, recorded))
+        (!is_denied).then(|| (self.store.dependencies(), recorded))
     }
 
     /// Asks the permissions of the caller, and records the result.

@@ -62,6 +62,15 @@ pub(crate) async fn data_keys(config: &SdkConfig, store: &Store) -> Result<Keyri
     registrar_lambda::keyring(store, &lookup).await.map_err(|error| error.to_string())
 }
 
+/// Starts a probe every second while the table is down. They overlap, since a table that comes back may be slow.
+pub(crate) async fn keep_probing(store: Store) {
+    loop {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        let store = store.clone();
+        tokio::spawn(async move { store.probe_if_failing().await });
+    }
+}
+
 fn no_credentials(error: &dyn Error) -> String {
     let why = std::iter::successors(Some(error), |&error| error.source()).last().unwrap_or(error);
     format!(

@@ -114,7 +114,8 @@ impl DataPlace {
             return Ok(opened);
         }
         let opened = self.open(cache_bytes, settings.http.replica).await?.with_keys(keys);
-        let store = opened.store;
+        let store =
+            if let Self::Table { name, .. } = self { opened.store.with_outage_watch(name) } else { opened.store };
         if let Self::Folder(folder) = self
             && !opened.is_read_only
         {

@@ -67,6 +67,9 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     if !may_write && !receivers.is_empty() {
         return Err("webhooks store their progress in the data, which this server may not write".to_owned());
     }
+    if opened.store.has_outage_watch() {
+        tokio::spawn(crate::dynamodb::keep_probing(opened.store.clone()));
+    }
     if may_write {
         tokio::spawn(audit::keep_expiring(opened.store.clone()));
     }

@@ -48,6 +48,14 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         }
     }
 
+    /// Whether any value passes a test.
+    pub fn any(&self, test: impl Fn(&V) -> bool) -> bool
+    where
+        K: Clone,
+    {
+        self.0.as_ref().is_some_and(|cache| cache.iter().any(|(_, (value, _))| test(&value)))
+    }
+
     /// Forgets the value of a key.
     pub fn remove(&self, key: &(impl Hash + Equivalent<K> + ?Sized)) {
         if let Some(cache) = &self.0 {

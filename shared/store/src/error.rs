@@ -9,6 +9,13 @@ pub enum StoreError {
     Exhausted(String),
     /// The time was over before a commit was answered: it may have taken effect.
     OutcomeUnknown(String),
+    /// The table is down, or loses every attempt at a call.
+    Unavailable {
+        /// Its name.
+        table: String,
+        /// Whether a change was sent, and may have taken effect.
+        is_outcome_unknown: bool,
+    },
     /// The table refuses every attempt: it is missing, or access is denied.
     Refused(RefusalCause, String),
     /// A bug, or data that this version cannot read. Never retried.
@@ -50,6 +57,7 @@ impl fmt::Display for StoreError {
             Self::OutcomeUnknown(detail) => write!(f, "gave up on a commit whose outcome is unknown: {detail}"),
             Self::Refused(RefusalCause::UnsafeIds, why) => f.write_str(why),
             Self::Refused(_, detail) => write!(f, "the table refused: {detail}"),
+            Self::Unavailable { table, .. } => write!(f, "the table {table} is unavailable"),
             Self::Broken(detail) => write!(f, "unexpected state of the table: {detail}"),
             Self::Locked(detail) => write!(f, "no key for a sensitive value: {detail}"),
             Self::Disk(detail) => write!(f, "the disk is full, read-only or broken: {detail}"),

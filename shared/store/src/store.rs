@@ -2,6 +2,7 @@
 
 use crate::access::PendingAuthorization;
 use crate::feed::FeedMemory;
+use crate::outage::{Basis, OutageWatch};
 use crate::protocol::deadline::Deadline;
 use crate::protocol::guards::ProtocolGuard;
 use crate::response_cache::{CacheValidator, Trace};
@@ -31,6 +32,8 @@ pub struct Store {
     pub(crate) pending_authorization: Option<Arc<PendingAuthorization>>,
     /// `None` unless the answer of the request may be kept.
     pub(crate) trace: Option<Arc<Trace>>,
+    /// `None` unless what is read may be used during an outage.
+    pub(crate) basis: Option<Arc<Basis>>,
     /// `None` if no request makes the changes.
     pub(crate) author: Option<Arc<Author>>,
 }
@@ -48,6 +51,8 @@ pub(crate) struct Shared {
     pub(crate) configs: Arc<Configs>,
     /// `None` if the process keeps no answers.
     pub(crate) cache_validator: Option<Arc<CacheValidator>>,
+    /// `None` for an embedded table, and in a command.
+    pub(crate) outage_watch: Option<Arc<OutageWatch>>,
     pub(crate) feed: Arc<FeedMemory>,
     /// Whether a commit has changed the counts since that was last asked.
     pub(crate) has_counted: Arc<AtomicBool>,
@@ -77,6 +82,7 @@ impl Store {
                 bodies,
                 configs,
                 cache_validator: None,
+                outage_watch: None,
                 feed: Arc::default(),
                 stored_ids: Arc::default(),
                 has_counted: Arc::default(),
@@ -89,6 +95,7 @@ impl Store {
             deadline,
             pending_authorization: None,
             trace: None,
+            basis: None,
             author: None,
         }
     }

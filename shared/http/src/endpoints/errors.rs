@@ -170,6 +170,17 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
             let message = if is_unknown { format!("{message}; it may have taken effect") } else { message };
             Refusal::logged(code, message, &detail)
         }
+        // The log has one line for the whole outage.
+        StoreError::Unavailable { is_outcome_unknown, .. } => {
+            let advice = match route.map(|route| route.about.id) {
+                _ if !is_outcome_unknown => "try again",
+                Some("deleteVersion") => {
+                    "the change may have taken effect, and it is safe to repeat with the number of the version"
+                }
+                _ => "the change may have taken effect, and it is safe to repeat",
+            };
+            Refusal::new(ErrorCode::Unavailable, format!("{}: {detail}; {advice}", doing()))
+        }
         StoreError::Broken(_) => Refusal::internal(&detail),
         // The client gets the reason as well: the operator has to act, and the reason names the fault.
         StoreError::Locked(why) | StoreError::Disk(why) | StoreError::Refused(RefusalCause::UnsafeIds, why) => {

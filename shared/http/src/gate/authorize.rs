@@ -8,11 +8,13 @@ use super::{Caller, GateOptions, ShownKey};
 use crate::protocol::failure::Failure;
 use crate::protocol::reply::{Delay, Reply};
 use crate::protocol::{path, request_id};
+use futures_util::future::join;
 use http::request::Parts;
 use registrar_access::{AuthMethod, Principal};
 use registrar_registry::{Forbidden, Permissions, Registry, RegistryError};
 use registrar_store::{AccessItems, ByteCache, Deadline, KeyId, ProtocolStep, Store, TimeLimit};
 use std::borrow::Cow;
+use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -48,6 +50,11 @@ impl Gate {
         }
     }
 
+    /// Reads the policy and the keys, so that a first request need not wait for them. Returns whether the table has a policy.
+    pub(crate) async fn preload(&self, store: &Store) -> Result<bool, Failure> {
+        self.callers.preload(&self.options, store).await
+    }
+
     /// Answers a request by `answer`, which gets a registry with the permissions of the caller. It may be called a second time,
     /// if the first has written nothing.
     pub(crate) async fn pass<F>(
@@ -62,13 +69,13 @@ impl Gate {
         let now = registry.store().runtime().clock.now();
         let refusal =
             match async { self.judge(&self.options.proof(parts, now).await?, parts, registry, &answer).await }.await {
-                Ok(judged) => return self.finish(judged, None, parts, registry.store()).await,
+                Ok(judged) => return self.finish(judged, None, parts, registry.store()),
                 Err(refusal) => refusal,
             };
         if let Some(why) = refusal.about_credentials().filter(|_| self.options.only_reports()) {
             let judged =
                 Box::pin(self.judge(&Proof::Principal(Principal::anonymous()), parts, registry, &answer)).await?;
-            return self.finish(judged, Some(why), parts, registry.store()).await;
+            return self.finish(judged, Some(why), parts, registry.store());
         }
         Err(self.turn_away(refusal, parts, registry.store()))
     }
@@ -92,7 +99,7 @@ impl Gate {
         let check = async {
             let proof = self.options.proof(parts, store.runtime().clock.now()).await?;
             if self.callers.remembered(&proof, &self.options, store.runtime().now_millis()).is_none() {
-                self.callers.read(&proof, &self.options, store).await?;
+                self.read_caller(&proof, store).await?;
             }
             Ok(())
         };
@@ -137,7 +144,7 @@ impl Gate {
             let (caller, store) = match remembered.take() {
                 Some(caller) if self.options.cache_seconds > 0 => (caller, store.clone()),
                 Some(caller) => (caller.clone(), store.clone().authorized_by(caller.items)),
-                None => (Box::pin(self.callers.read(proof, &self.options, store)).await?, store.clone()),
+                None => Box::pin(self.read_caller(proof, store)).await?,
             };
             self.limit(&caller, parts, now)?;
             let are_waived = self.options.only_reports();
@@ -148,11 +155,29 @@ impl Gate {
             });
             let key = caller.items.key.as_ref().map(|key| key.id);
             let registry = registry.clone().with_store(|_| store.clone()).with_permissions(Arc::clone(&permissions));
-            let outcome = answer(registry, caller).await;
+            // The secret is right for the key as the process knows it. The note does no harm if that turns out to be revoked.
+            let note = async {
+                if let Some(key) = key.filter(|key| self.next_notes.get(key).is_none_or(|next| now >= next)) {
+                    Box::pin(self.note_use(key, now, &store)).await;
+                }
+            };
+            let (outcome, ()) = join(pin!(answer(registry, caller)), note).await;
             // Without a pending authorization it holds, so there are two rounds at most.
             if !store.enabled(ProtocolStep::AccessBeforeAnswer) || store.authorization_holds().await? {
-                return Ok(Judged { permissions, key, outcome });
+                return Ok(Judged { permissions, outcome });
             }
+        }
+    }
+
+    /// During an outage the last known caller goes on unconfirmed, which is enough only for a cached response.
+    async fn read_caller(&self, proof: &Proof, store: &Store) -> Result<(Caller, Store), Failure> {
+        match self.callers.read(proof, &self.options, store).await {
+            Err(failure) if failure.is_of_outage() => {
+                let caller =
+                    self.callers.last_known(proof, &self.options, store.runtime().now_millis()).ok_or(failure)?;
+                Ok((caller.clone(), store.clone().authorized_by(caller.items)))
+            }
+            read => Ok((read?, store.clone())),
         }
     }
 
@@ -172,18 +197,9 @@ impl Gate {
     }
 
     /// `unproven` says what was wrong with the credentials of a request that was let through.
-    async fn finish(
-        &self,
-        judged: Judged,
-        unproven: Option<&str>,
-        parts: &Parts,
-        store: &Store,
-    ) -> Result<Reply, Failure> {
-        let Judged { permissions, key, outcome } = judged;
+    fn finish(&self, judged: Judged, unproven: Option<&str>, parts: &Parts, store: &Store) -> Result<Reply, Failure> {
+        let Judged { permissions, outcome } = judged;
         let (principal, now) = (&permissions.effective.principal, store.runtime().now_millis());
-        if let Some(key) = key.filter(|key| self.next_notes.get(key).is_none_or(|next| now >= next)) {
-            Box::pin(self.note_use(key, now, store)).await;
-        }
         if let Err(Failure::Registry(RegistryError::Forbidden(forbidden))) = &outcome {
             self.log_denial(principal, &reason(forbidden), parts, now);
             return if principal.method() == AuthMethod::Anonymous { Err(Failure::NoCredentials) } else { outcome };
@@ -240,7 +256,9 @@ impl Gate {
         } else if let Err(error) =
             store.for_request(&Deadline::new(TimeLimit::Within(SECOND))).note_key_use(key, day).await
         {
-            tracing::warn!(%error, key_id = %key, "the use of a key was not recorded");
+            if !store.is_down() {
+                tracing::warn!(%error, key_id = %key, "the use of a key was not recorded");
+            }
             return;
         }
         self.next_notes.insert(key, (day + 1) * DAY_MILLIS, 0);
@@ -250,7 +268,6 @@ impl Gate {
 /// A request whose caller was confirmed.
 struct Judged {
     permissions: Arc<Permissions>,
-    key: Option<KeyId>,
     outcome: Result<Reply, Failure>,
 }
 

@@ -6,7 +6,7 @@ use super::policy::CompiledPolicy;
 use crate::protocol::cursor::Sealing;
 use crate::protocol::failure::Failure;
 use registrar_access::{AuthMethod, EffectivePermissions, Principal};
-use registrar_store::{AccessItems, ByteCache, Epoch, KeyId, KeyItem, ProtocolStep, Store};
+use registrar_store::{AccessItems, ByteCache, Epoch, KeyId, KeyItem, PolicyItem, ProtocolStep, Store};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// For some thousand keys.
@@ -52,11 +52,35 @@ impl Callers {
         Self { known: ByteCache::new(CACHE_BYTES), policy: Mutex::default() }
     }
 
+    /// Notes the policy and the keys that the table has at the start. Returns whether it has a policy.
+    pub(super) async fn preload(&self, options: &GateOptions, store: &Store) -> Result<bool, Failure> {
+        let (stored, guesses) = store.access_items_at_start().await?;
+        let policy = self.compiled(&stored, options)?;
+        for items in guesses {
+            let principal = items.key.as_ref().map_or_else(|| Ok(Principal::anonymous()), principal_of);
+            let permissions = Arc::new(policy.permissions(principal.map_err(Failure::Internal)?, options));
+            // As old as can be, so that `cache_seconds` never spares it the first read.
+            self.keep(Caller { permissions, policy: Arc::clone(&policy), items: Arc::new(items), read_at: 0 });
+        }
+        Ok(stored.epoch.number > 0)
+    }
+
+    fn keep(&self, caller: Caller) {
+        let key = caller.items.key.as_ref();
+        let bytes = 2_048 + 4 * key.map_or(0, KeyItem::stored_size);
+        self.known.insert(key.map(|key| key.id), caller, bytes);
+    }
+
     /// The caller by an earlier read, if that accepts the proof. Without `cache_seconds` it has to be confirmed.
     pub(super) fn remembered(&self, proof: &Proof, options: &GateOptions, now: u64) -> Option<Caller> {
         let is_recent =
             |known: &Caller| now.checked_sub(known.read_at).is_some_and(|age| age < options.cache_seconds * 1_000);
-        let known = self.known.get(&proof.key_id()).filter(|known| options.cache_seconds == 0 || is_recent(known))?;
+        self.last_known(proof, options, now).filter(|known| options.cache_seconds == 0 || is_recent(known))
+    }
+
+    /// The same, however long ago the read was.
+    pub(super) fn last_known(&self, proof: &Proof, options: &GateOptions, now: u64) -> Option<Caller> {
+        let known = self.known.get(&proof.key_id()).filter(|known| !known.items.is_outdated())?;
         match proof {
             Proof::Key(_) | Proof::ShownKey(_) => proof.check_key(known.items.key.as_ref(), now).ok().map(|()| known),
             Proof::Principal(principal) => {
@@ -84,9 +108,8 @@ impl Callers {
             Proof::Principal(principal) => principal.clone(),
         };
         let policy = self.policy(&items.epoch, options, store).await?;
-        let bytes = 1_024 + 4 * items.key.as_ref().map_or(0, KeyItem::stored_size);
         let caller = Caller { permissions: Arc::new(policy.permissions(principal, options)), policy, items, read_at };
-        self.known.insert(id, caller.clone(), bytes);
+        self.keep(caller.clone());
         Ok(caller)
     }
 
@@ -109,10 +132,14 @@ impl Callers {
             budget.conflict("read the policy").await?;
             stored = store.policy().await?;
         }
+        self.compiled(&stored, options)
+    }
+
+    fn compiled(&self, stored: &PolicyItem, options: &GateOptions) -> Result<Arc<CompiledPolicy>, Failure> {
         // Under the lock, so that requests at the same time compile it once.
-        let mut cached = cached();
+        let mut cached = self.policy.lock().unwrap_or_else(PoisonError::into_inner);
         let same = cached.take().filter(|cached| cached.epoch == stored.epoch);
-        Ok(Arc::clone(cached.insert(same.map_or_else(|| CompiledPolicy::new(&stored, options).map(Arc::new), Ok)?)))
+        Ok(Arc::clone(cached.insert(same.map_or_else(|| CompiledPolicy::new(stored, options).map(Arc::new), Ok)?)))
     }
 }
 

@@ -77,6 +77,10 @@ impl From<StoreError> for Failure {
 }
 
 impl Failure {
+    pub(crate) fn is_of_outage(&self) -> bool {
+        matches!(self, Self::Registry(RegistryError::Store(StoreError::Unavailable { .. })))
+    }
+
     /// Why the credentials of a request were not accepted; `None` for any other failure.
     pub(crate) fn about_credentials(&self) -> Option<&str> {
         match self {

@@ -55,6 +55,8 @@ pub(crate) struct Reply {
     old_form: Option<OldForm>,
     /// Seconds; 0 for none.
     max_age: u32,
+    /// The seconds since it was last known to be true, if it is sent during an outage.
+    age: Option<u64>,
     /// Whether no cache may keep it.
     is_no_store: bool,
     /// Whether it has no `ETag`.
@@ -84,6 +86,7 @@ impl Reply {
             fetch: None,
             old_form: None,
             max_age: 0,
+            age: None,
             is_no_store: false,
             is_secret: false,
             delay: None,
@@ -179,6 +182,10 @@ impl Reply {
         Self { max_age: seconds, ..self }
     }
 
+    pub(crate) fn age(self, seconds: u64) -> Self {
+        Self { age: Some(seconds), ..self }
+    }
+
     pub(crate) fn no_store(self, is_no_store: bool) -> Self {
         Self { is_no_store, ..self }
     }
@@ -225,6 +232,12 @@ impl Reply {
         }
         if let Some(state) = self.state {
             state.write(&mut headers);
+        }
+        if let Some(age) = self.age {
+            headers.insert(http::header::AGE, HeaderValue::from(age));
+        }
+        if self.status == StatusCode::SERVICE_UNAVAILABLE {
+            headers.insert(http::header::RETRY_AFTER, HeaderValue::from_static("1"));
         }
         if self.status == StatusCode::UNAUTHORIZED {
             headers.insert(

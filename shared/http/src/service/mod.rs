@@ -3,12 +3,14 @@
 mod body;
 pub(crate) mod call;
 mod for_web_ui;
+mod last_good;
 pub(crate) mod options;
 mod refusals;
 pub(crate) mod response_cache;
 pub(crate) mod route;
 pub(crate) mod router;
 pub(crate) mod rule;
+mod start;
 mod time_limit;
 mod usage;
 pub(crate) mod web_ui;
@@ -19,7 +21,6 @@ use crate::protocol::failure::Failure;
 use crate::protocol::in_flight::{Hold, InFlight};
 use crate::protocol::path::Params;
 use crate::protocol::query::Query;
-use crate::protocol::random::random;
 use crate::protocol::refusal::Refusal;
 use crate::protocol::reply::Reply;
 use crate::protocol::response_limit::ResponseRoom;
@@ -73,10 +74,14 @@ impl HttpService {
         let in_flight = InFlight::new(options.max_bytes_in_flight);
         let gate = (!options.gate.is_open())
             .then(|| Gate::new(&options.gate, options.access == Access::All && !options.replica));
-        let response_cache = ResponseCache::new(&options);
+        let response_cache = ResponseCache::new(&options, registry.store());
         let ResponseCacheOptions { staleness, dropped, .. } = options.response_cache;
         let registry = registry.with_store(|store| {
-            if response_cache.is_some() { store.with_response_cache(staleness, dropped) } else { store }
+            if response_cache.is_some() && !options.replica {
+                store.with_response_cache(staleness, dropped)
+            } else {
+                store
+            }
         });
         let fetches = options.records_usage.then(usage::FetchNotes::new);
         Self {
@@ -92,40 +97,6 @@ impl HttpService {
                 fetches,
             }),
         }
-    }
-
-    /// Call this at the start of a process. It gives a closed registry its first epoch, if the process may write. Requests are
-    /// judged correctly without it, so a failure is only logged.
-    pub fn prepare(&self) -> BoxFuture<'_, ()> {
-        Box::pin(async move {
-            let Shared { options, registry, gate, .. } = &*self.shared;
-            if options.gate.only_reports() {
-                tracing::warn!(
-                    "access is report-only: everybody may read and change schemas, also without credentials"
-                );
-            }
-            let begin =
-                async { Ok::<_, Failure>(registry.for_request(&self.deadline()).begin_policy(random()?).await?) };
-            if gate.is_some()
-                && options.access == Access::All
-                && !options.replica
-                && !options.has_only_pages()
-                && let Err(error) = begin.await
-            {
-                tracing::warn!(?error, "the first epoch of the policy was not written");
-            }
-        })
-    }
-
-    /// Turns the feed of changes on at the start of a process. The error is one line.
-    pub fn turn_feed_on(&self) -> BoxFuture<'_, Result<(), String>> {
-        Box::pin(async move {
-            let registry = self.shared.registry.for_request(&self.deadline());
-            let registry = self.shared.options.audit.authored(registry, "switchChanges", None, &HeaderMap::new());
-            let Err(error) = registry.switch_feed(true).await else { return Ok(()) };
-            let Refusal { message, detail, .. } = self.refusal(error.into(), None);
-            Err(detail.map_or_else(|| message.clone(), |detail| format!("{message}: {detail}")))
-        })
     }
 
     /// Answers one request, within the time that the options give it. A panic below is a 500 and a line in the log.

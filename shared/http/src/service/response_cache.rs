@@ -2,6 +2,7 @@
 //!
 //! A request finds its response behind the gate, where one read confirms it. If it needs no read, `serve` asks before anything else.
 
+use super::last_good::LastGood;
 use super::route::Route;
 use super::{HttpService, Routed};
 use crate::gate::Caller;
@@ -14,9 +15,10 @@ use bytes::Bytes;
 use http::header::ACCEPT;
 use http::request::Parts;
 use http::{HeaderValue, Method, Response};
+use registrar_metrics::Metric;
 use registrar_registry::{LIGHT_BYTES, RecordedChecks, Registry, RegistryError};
 use registrar_settings::{Values, declared};
-use registrar_store::{ByteCache, CacheDependencies, CacheRule};
+use registrar_store::{Basis, ByteCache, CacheDependencies, CacheRule, Store};
 use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
@@ -31,6 +33,8 @@ pub struct ResponseCacheOptions {
     pub bytes: usize,
     /// For how long a response to a read counts without another confirmation.
     pub staleness: Duration,
+    /// For how long into an outage of the table the last good responses are sent.
+    pub outage: Duration,
     /// Only for tests that show the purpose of a rule.
     pub dropped: Option<CacheRule>,
 }
@@ -40,6 +44,7 @@ impl ResponseCacheOptions {
         Self {
             bytes: values.get(&declared::REGISTRAR_RESPONSE_CACHE_BYTES),
             staleness: Duration::from_secs(values.get(&declared::REGISTRAR_MAX_STALENESS_SECONDS)),
+            outage: Duration::from_secs(values.get(&declared::REGISTRAR_OUTAGE_SECONDS)),
             dropped: None,
         }
     }
@@ -47,12 +52,22 @@ impl ResponseCacheOptions {
 
 struct CachedResponse {
     reply: Reply,
-    dependencies: CacheDependencies,
+    /// `None` if no read can confirm it.
+    dependencies: Option<CacheDependencies>,
+    /// `None` if it is not sent during an outage.
+    last_good: Option<LastGood>,
     checks: RecordedChecks,
     route: &'static Route,
     params: Params,
     /// The one `Accept` header, or none, for which the reply has its media type.
     accept: Option<HeaderValue>,
+}
+
+impl CachedResponse {
+    /// `None` also if the process has seen a change since, so that the response is made anew and serves in an outage again.
+    fn confirmable(&self) -> Option<&CacheDependencies> {
+        if self.last_good.as_ref().is_none_or(LastGood::holds) { self.dependencies.as_ref() } else { None }
+    }
 }
 
 /// The responses by path, query and body.
@@ -62,17 +77,42 @@ pub(crate) struct ResponseCache {
     large: ByteCache<Box<[u8]>, Arc<CachedResponse>>,
     /// The most bytes of a response's body.
     longest: usize,
+    /// For how long into an outage responses are sent.
+    outage: Duration,
 }
 
 impl ResponseCache {
-    /// `None` if nothing is cached. The items of a transaction reach a replica one by one, and at any time.
-    pub(crate) fn new(options: &HttpOptions) -> Option<Self> {
+    /// `None` if nothing is cached. A replica caches only for an outage: the items of a transaction reach it one by one, and at any time.
+    pub(crate) fn new(options: &HttpOptions, store: &Store) -> Option<Self> {
         let bytes = options.response_cache.bytes;
-        (bytes > 0 && !options.replica).then(|| Self {
+        let outage = if store.has_outage_watch() { options.response_cache.outage } else { Duration::ZERO };
+        (bytes > 0 && !(options.replica && outage.is_zero())).then(|| Self {
             small: ByteCache::new(bytes / 2),
             large: ByteCache::of_large_values(bytes / 2),
             longest: bytes / 12,
+            outage,
         })
+    }
+
+    /// Whether the table is down, and there is a response to send meanwhile.
+    pub(crate) fn bridges_outage(&self, store: &Store) -> bool {
+        let holds = |cached: &Arc<CachedResponse>| cached.last_good.as_ref().is_some_and(LastGood::holds);
+        self.is_within_outage(store) && (self.small.any(holds) || self.large.any(holds))
+    }
+
+    fn is_within_outage(&self, store: &Store) -> bool {
+        store.down_for().is_some_and(|time| time < self.outage)
+    }
+
+    /// The reply with its age, if the outage, the response and its caller all allow it.
+    fn in_outage(&self, cached: &CachedResponse, store: &Store) -> Option<Reply> {
+        let last_good = cached.last_good.as_ref()?;
+        if !(self.is_within_outage(store) && last_good.holds() && store.accept_authorization_in_outage()) {
+            return None;
+        }
+        Metric::StaleResponses.count(&[]);
+        let confirmed = cached.dependencies.as_ref().map_or(last_good.made, CacheDependencies::confirmed_at);
+        Some(cached.reply.clone().age(store.runtime().now_millis().saturating_sub(confirmed) / 1_000))
     }
 
     fn get(&self, key: &[u8]) -> Option<Arc<CachedResponse>> {
@@ -90,7 +130,8 @@ impl ResponseCache {
         let parts = [
             key.len(),
             response.reply.memory(),
-            response.dependencies.memory(),
+            response.dependencies.as_ref().map_or(0, CacheDependencies::memory),
+            response.last_good.as_ref().map_or(0, LastGood::memory),
             response.checks.memory(),
             params,
             accept,
@@ -114,16 +155,17 @@ impl HttpService {
         let shared = &*self.shared;
         let cache = shared.response_cache.as_ref().filter(|_| parts.method == Method::GET)?;
         let cached = cache.small.get(&*key(parts, &[])?)?;
+        let dependencies = cached.confirmable()?;
         let (store, watch) = (shared.registry.store(), self.watch(&parts.method, &parts.headers));
         let now = store.runtime().now_millis();
         let is_same_type = parts.headers.get_all(ACCEPT).iter().eq(&cached.accept);
         let media_type = if is_same_type { None } else { Some(media_type::negotiate(&parts.headers)?) };
         let caller = match &shared.gate {
             Some(gate) => Some(gate.authorize_without_read(parts, now, |caller, unconfirmed| {
-                store.is_valid_without_read(&cached.dependencies, unconfirmed, true, now)
+                store.is_valid_without_read(dependencies, unconfirmed, true, now)
                     && cached.checks.admits(&caller.permissions)
             })?),
-            None if store.is_valid_without_read(&cached.dependencies, None, true, now) => None,
+            None if store.is_valid_without_read(dependencies, None, true, now) => None,
             None => return None,
         };
         watch.routed(cached.route.about.id, cached.route.pattern, &cached.params);
@@ -145,44 +187,93 @@ impl HttpService {
     ) -> Result<Reply, Failure> {
         let route = routed.route;
         // The web UI shows its visitors their own changes, whatever the bound on staleness.
-        let is_cacheable =
-            route.is_cacheable && body.len() <= LONGEST_BODY && parts.extensions.get::<Visitor>().is_none();
-        let cache = self.shared.response_cache.as_ref().filter(|_| is_cacheable);
+        let is_cacheable = (route.is_cacheable || route.outlasts_outage)
+            && body.len() <= LONGEST_BODY
+            && parts.extensions.get::<Visitor>().is_none();
+        let cache = if is_cacheable { self.shared.response_cache.as_ref() } else { None };
         let Some((cache, key)) = cache.and_then(|cache| Some((cache, key(parts, body)?))) else {
             return self.run(routed, parts, body, registry, caller).await;
         };
         let admits = |cached: &Arc<CachedResponse>| {
             caller.as_ref().is_none_or(|caller| cached.checks.admits(&caller.permissions))
         };
-        if let Some(cached) = cache.get(&key).filter(admits) {
-            let media_type = super::media_type_for(route, parts, body)?;
-            if Box::pin(registry.store().confirm(&cached.dependencies, !route.writes))
-                .await
-                .map_err(RegistryError::from)?
-            {
-                // The confirmation has settled this. If the key or the policy has changed, the gate discards the response.
-                if Box::pin(registry.store().authorization_holds()).await.map_err(RegistryError::from)? {
-                    cached.checks.count();
-                    self.note_fetch(&cached.reply, caller.as_ref(), parts);
+        let run = || Box::pin(self.run_and_cache((cache, &key), routed, parts, body, registry.clone(), caller.clone()));
+        let Some(cached) = cache.get(&key).filter(admits) else { return run().await };
+        let media_type = super::media_type_for(route, parts, body)?;
+        let outcome = match Box::pin(self.confirm(&cached, registry.store(), caller.as_ref(), parts)).await {
+            Ok(true) => return Ok(cached.reply.clone().media_type(media_type)),
+            Ok(false) => run().await,
+            Err(failure) => Err(failure),
+        };
+        match &outcome {
+            Err(failure) if failure.is_of_outage() => {
+                if let Some(reply) = cache.in_outage(&cached, registry.store()) {
+                    self.note_fetch(&reply, caller.as_ref(), parts);
+                    return Ok(reply.media_type(media_type));
                 }
-                return Ok(cached.reply.clone().media_type(media_type));
             }
-            cache.remove(&key);
+            // A failure of the table says nothing about the response, but a refusal does.
+            Ok(_) | Err(Failure::Registry(RegistryError::Store(_))) => {}
+            Err(_) => cache.remove(&key),
         }
-        let registry = registry.traced();
-        let reply = Box::pin(self.run(routed, parts, body, registry.clone(), caller)).await?;
+        outcome
+    }
+
+    async fn confirm(
+        &self,
+        cached: &CachedResponse,
+        store: &Store,
+        caller: Option<&Caller>,
+        parts: &Parts,
+    ) -> Result<bool, Failure> {
+        let Some(dependencies) = cached.confirmable() else { return Ok(false) };
+        if !store.confirm(dependencies, !cached.route.writes).await? {
+            return Ok(false);
+        }
+        // The confirmation has settled this. If the key or the policy has changed, the gate discards the response.
+        if store.authorization_holds().await? {
+            cached.checks.count();
+            self.note_fetch(&cached.reply, caller, parts);
+        }
+        Ok(true)
+    }
+
+    async fn run_and_cache(
+        &self,
+        (cache, key): (&ResponseCache, &[u8]),
+        routed: &Routed,
+        parts: &Parts,
+        body: &Bytes,
+        registry: Registry,
+        caller: Option<Caller>,
+    ) -> Result<Reply, Failure> {
+        let route = routed.route;
+        let is_for_outage = route.outlasts_outage && !cache.outage.is_zero();
+        if !route.is_cacheable && !is_for_outage {
+            return self.run(routed, parts, body, registry, caller).await;
+        }
+        let store = registry.store().clone();
+        let began = store.runtime().now_millis();
+        let (store, basis) = if is_for_outage { store.recording(Basis::default()) } else { (store, None) };
+        let registry = registry.with_store(|_| store).traced();
+        let reply = self.run(routed, parts, body, registry.clone(), caller).await?;
         let mut accepted = parts.headers.get_all(ACCEPT).iter();
         // A copy, because the header shares the buffer of its connection.
         let accept = accepted.next().and_then(|accept| HeaderValue::from_bytes(accept.as_bytes()).ok());
         if accepted.next().is_none()
             && reply.len() <= cache.longest
             && let Some((dependencies, checks)) = registry.dependencies()
+            && (dependencies.is_some() || basis.is_some())
             && let Some(reply) = reply.for_cache()
         {
+            let dependencies = if route.is_cacheable { dependencies } else { None };
+            let last_good = basis.map(|basis| LastGood::new(basis, routed, body, began));
             cache.insert(
-                &key,
-                CachedResponse { reply, dependencies, checks, route, params: routed.params.clone(), accept },
+                key,
+                CachedResponse { reply, dependencies, last_good, checks, route, params: routed.params.clone(), accept },
             );
+        } else {
+            cache.remove(key);
         }
         Ok(reply)
     }

@@ -36,6 +36,8 @@ pub struct Route {
     pub(crate) may_age: bool,
     /// Whether this process may keep its answers.
     pub(crate) is_cacheable: bool,
+    /// Whether its cached responses are sent during an outage of the table.
+    pub(crate) outlasts_outage: bool,
     /// Whether its answers are `no-store`.
     pub(crate) is_no_store: bool,
     /// Whether its answers have the headers of `state_headers`.
@@ -150,6 +152,7 @@ impl Route {
             uses_table: true,
             may_age: false,
             is_cacheable: false,
+            outlasts_outage: false,
             is_no_store: false,
             tells_state: false,
             is_secret: false,
@@ -218,6 +221,12 @@ impl Route {
     /// A setting may give its answers a `max-age`.
     pub(crate) const fn may_age(mut self) -> Self {
         self.may_age = true;
+        self
+    }
+
+    /// Serializers ask it, and it gives no verdict, so its last good responses are sent during an outage of the table.
+    pub(crate) const fn outlasts_outage(mut self) -> Self {
+        self.outlasts_outage = true;
         self
     }
 

@@ -76,6 +76,9 @@ impl HttpService {
     /// Writes the fetches and refusals that were noted since the last call. After a failure, or if it is dropped, the next call repeats them.
     pub fn store_notes(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
+            if self.shared.registry.store().is_down() {
+                return;
+            }
             self.store_refusals().await;
             let Some(notes) = self.shared.fetches.as_ref().filter(|_| self.stores_fetches()) else { return };
             if let Err(error) = self.write_pending(notes).await {

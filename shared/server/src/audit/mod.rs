@@ -17,7 +17,9 @@ pub(crate) async fn keep_copying(store: Store, path: PathBuf, delay_seconds: u64
     let copy = AuditCopy { name: format!("file:{}", path.display()), delay_seconds };
     let mut file = AuditFile(path);
     loop {
-        if let Err(error) = copy.run(&store.for_request(&Deadline::new(BATCH_TIME)), &mut file).await {
+        if let Err(error) = copy.run(&store.for_request(&Deadline::new(BATCH_TIME)), &mut file).await
+            && !store.is_down()
+        {
             tracing::warn!(error, "audit events were not copied; the next attempt repeats them");
         }
         sleep(Duration::from_secs(delay_seconds.clamp(1, 60))).await;

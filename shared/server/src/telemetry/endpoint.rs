@@ -106,7 +106,7 @@ async fn answer(request: Request<Incoming>, exposition: Arc<Mutex<Exposition>>) 
 
 impl Exposition {
     async fn read_counts(&mut self) {
-        if Instant::now() < self.next_read {
+        if Instant::now() < self.next_read || self.store.is_down() {
             return;
         }
         match self.store.for_request(&Deadline::new(COUNTS_TIME)).table_counts().await {

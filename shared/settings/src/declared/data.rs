@@ -45,6 +45,10 @@ settings! {
     /// revoked key may go unnoticed for that long. Writes and "not found" are always current.
     REGISTRAR_MAX_STALENESS_SECONDS: Number<u64> = Number { default: 0, least: 0, most: Some(300) };
 
+    /// For this many seconds of an outage of the table, a process answers serializers from its response cache, and accepts for that the
+    /// credentials and permissions that it had confirmed. 0 turns it off.
+    REGISTRAR_OUTAGE_SECONDS: Number<u64> = Number { default: 3_600, least: 0, most: None };
+
     /// The cache of schema texts, hashes and parsed schemas takes at most this many bytes. 0 turns it off.
     REGISTRAR_SCHEMA_CACHE_BYTES: Number<usize> = Number { default: 64_000_000, least: 0, most: None };
 }

@@ -1,14 +1,18 @@
 //! The authorization read. A request that is permitted by what the process has read earlier runs on the condition that these
 //! items are unchanged. They join its first read, so they cost no round trip. No write is sent before they are confirmed.
 
+use super::key::KEYS_PK;
 use super::keys::KEY_COPIES;
-use super::{Epoch, KeyId, KeyItem};
+use super::{Epoch, KeyId, KeyItem, PolicyItem};
 use crate::response_cache::{Moment, ReadAt};
-use crate::table::{Address, Found, Item, Range};
-use crate::{COPIES, Key, ProtocolStep, Store, StoreError};
-use futures_util::future::try_join;
+use crate::table::{Address, Consistency, Found, Item, Range};
+use crate::{Basis, COPIES, Key, ProtocolStep, Store, StoreError};
+use futures_util::future::{join, try_join};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
+
+/// Every new process reads this many keys from one partition.
+const KEYS_AT_START: usize = 200;
 
 /// The items by which a request is authorized.
 #[derive(Debug)]
@@ -22,6 +26,34 @@ pub struct AccessItems {
     found: Vec<Found>,
     /// When they were last known to be current.
     pub(crate) read: ReadAt,
+    /// `None` if the table has no outage watch.
+    basis: Option<Arc<Basis>>,
+    /// Whether a request has read them. Those of the start of the process are only a guess until then.
+    is_confirmed: AtomicBool,
+}
+
+impl AccessItems {
+    /// Whether the process has seen the key or the policy change since they were read.
+    pub fn is_outdated(&self) -> bool {
+        self.basis.as_ref().is_some_and(|basis| !basis.is_unchanged())
+    }
+
+    /// Whether a request of their caller has found them in the table.
+    pub fn is_confirmed(&self) -> bool {
+        self.is_confirmed.load(Ordering::Relaxed)
+    }
+
+    fn decode(
+        id: Option<KeyId>,
+        found: Vec<Found>,
+        moment: Moment,
+        basis: Option<Arc<Basis>>,
+    ) -> Result<Self, StoreError> {
+        let mut items = found.iter().cloned().map(Found::into_item);
+        let epoch = Epoch::decode(items.next().flatten().as_ref())?;
+        let key = items.next().flatten().as_ref().map(KeyItem::decode).transpose()?;
+        Ok(Self { epoch, key, id, found, read: ReadAt::new(moment), basis, is_confirmed: AtomicBool::new(false) })
+    }
 }
 
 #[derive(Debug)]
@@ -38,6 +70,7 @@ impl PendingAuthorization {
         let is_unchanged = found == self.expected.found;
         if is_unchanged {
             self.expected.read.renew(self.began);
+            self.expected.is_confirmed.store(true, Ordering::Relaxed);
         }
         *self.holds.get_or_init(|| is_unchanged)
     }
@@ -46,12 +79,41 @@ impl PendingAuthorization {
 impl Store {
     /// Reads the epoch and a key, in one round trip.
     pub async fn access_items(&self, id: Option<KeyId>) -> Result<AccessItems, StoreError> {
-        let read = ReadAt::new(self.moment());
-        let found = self.read_addresses(&self.any_copies(id), self.consistency()).await?;
-        let mut items = found.iter().cloned().map(Found::into_item);
-        let epoch = Epoch::decode(items.next().flatten().as_ref())?;
-        let key = items.next().flatten().as_ref().map(KeyItem::decode).transpose()?;
-        Ok(AccessItems { epoch, key, id, found, read })
+        let moment = self.moment();
+        let (store, basis) = self.clone().recording(Basis::of_caller());
+        let found = store.read_addresses(&self.any_copies(id), self.consistency()).await?;
+        Ok(AccessItems { is_confirmed: AtomicBool::new(true), ..AccessItems::decode(id, found, moment, basis)? })
+    }
+
+    /// Reads the policy, and guesses the items of the first keys and of callers without a key, in one round trip. The first request
+    /// of each then confirms its items beside its own reads.
+    pub async fn access_items_at_start(&self) -> Result<(PolicyItem, Vec<AccessItems>), StoreError> {
+        let range = Range { limit: Some(KEYS_AT_START), ..Range::all(KEYS_PK.to_owned(), "") };
+        // One attempt: in a burst the partition may be throttled, and a key that is missing here only costs a round trip.
+        let (policy, page) = join(self.policy(), self.shared.table.range(&range, Consistency::Eventual)).await;
+        let policy = policy?;
+        let listed = match page {
+            Ok(page) => page.items,
+            Err(fault) => {
+                tracing::debug!(?fault, "the keys were not read at the start");
+                Vec::new()
+            }
+        };
+        let epoch = Found::from((policy.epoch.number > 0).then(|| Item::new("#", policy.epoch.attributes())));
+        let mut guesses = vec![self.guess(None, vec![epoch.clone()])?];
+        for key in listed {
+            let copy = Found::Item(Item::new("#", key.attributes()));
+            guesses.push(self.guess(Some(KeyItem::decode(&key)?.id), vec![epoch.clone(), copy])?);
+        }
+        Ok((policy, guesses))
+    }
+
+    fn guess(&self, id: Option<KeyId>, found: Vec<Found>) -> Result<AccessItems, StoreError> {
+        let (store, basis) = self.clone().recording(Basis::of_caller());
+        let addresses = self.any_copies(id);
+        store.before_reading(addresses.iter().map(|address| &address.pk));
+        store.sight_items(&addresses, &found)?;
+        AccessItems::decode(id, found, Moment::default(), basis)
     }
 
     /// The same table for a request that was permitted by these items. Its response counts only if [`Store::authorization_holds`].
@@ -87,6 +149,15 @@ impl Store {
         if let Some(pending_authorization) = &self.pending_authorization {
             pending_authorization.holds.get_or_init(|| true);
         }
+    }
+
+    /// Lets the request go on without a read if this process has confirmed its caller before, and has seen no change since.
+    pub fn accept_authorization_in_outage(&self) -> bool {
+        let is_known = self.authorizing_items().is_none_or(|items| items.is_confirmed() && !items.is_outdated());
+        if is_known {
+            self.accept_authorization();
+        }
+        is_known
     }
 
     pub(crate) async fn before_write(&self) -> Result<(), StoreError> {

@@ -29,6 +29,10 @@ impl fmt::Debug for Epoch {
 }
 
 impl Epoch {
+    pub(super) fn attributes(&self) -> Vec<(&'static str, crate::table::Value<'static>)> {
+        vec![(REVISION, number(self.number)), (SECRET, binary(self.secret))]
+    }
+
     pub(super) fn decode(item: Option<&Item>) -> Result<Self, StoreError> {
         let Some(item) = item.map(Attributes::of) else { return Ok(Self::default()) };
         Ok(Self { secret: item.digest(SECRET)?, number: item.number(REVISION)? })
@@ -56,7 +60,7 @@ impl PolicyItem {
 /// The transaction that replaces the policy of the previous epoch.
 pub fn set_policy(policy: &PolicyItem) -> Plan {
     let mut plan = Plan::new(PlanName::SetPolicy);
-    let mut item = vec![(REVISION, number(policy.epoch.number)), (SECRET, binary(policy.epoch.secret))];
+    let mut item = policy.epoch.attributes();
     (0..COPIES).for_each(|copy| plan.push(Key::Epoch(copy), Change::Put(item.clone()), Vec::new()));
     item.extend(texts(&policy.grants, &policy.cedar));
     let guard = Guard::new(GuardName::PolicyEpoch, Test::Counts(REVISION, policy.epoch.number.saturating_sub(1)));

@@ -132,6 +132,7 @@ impl Store {
             shared: Arc::clone(&self.shared),
             pending_authorization: None,
             trace: None,
+            basis: None,
             author: None,
         }
     }

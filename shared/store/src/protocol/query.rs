@@ -19,6 +19,7 @@ impl Store {
         if !limits::fits(&range.pk, &range.prefix) {
             return Ok(Vec::new());
         }
+        self.before_reading(std::iter::once(&range.pk));
         let read = self.retry_call_with((range, Vec::new()), |(mut range, mut items)| async move {
             let outcome = self.read_pages(&mut range, &mut items).await;
             (outcome.map(|()| std::mem::take(&mut items)), (range, items))
@@ -31,6 +32,7 @@ impl Store {
         loop {
             let page = self.shared.table.range(range, self.consistency()).await?;
             limits::check_page(range, &page)?;
+            self.sight_page(range, &page.items)?;
             if items.is_empty() {
                 *items = page.items;
             } else {

@@ -63,11 +63,14 @@ impl Store {
         addresses: &[Address],
         consistency: Consistency,
     ) -> Result<Vec<Found>, StoreError> {
+        self.before_reading(addresses.iter().map(|address| &address.pk));
         let read = self.retry_call_with(Vec::new(), |mut found| async move {
             let outcome = self.read_rest(addresses, consistency, &mut found).await;
             (outcome.map(|()| std::mem::take(&mut found)), found)
         });
-        Ok(read.await?)
+        let found = read.await?;
+        self.sight_items(addresses, &found)?;
+        Ok(found)
     }
 
     /// One call for the addresses that earlier calls have not `found`.

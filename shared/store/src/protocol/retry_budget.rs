@@ -12,6 +12,7 @@ use std::time::{Duration, SystemTime};
 
 /// The clock may stand still in tests and jump on real machines, so the attempts are bounded as well.
 const MAX_ATTEMPTS: u32 = 1_000;
+const NO_RESPONSE: &str = "no response from the table";
 const FIRST_WAIT: Duration = Duration::from_millis(4);
 const LONGEST_WAIT: Duration = Duration::from_millis(250);
 
@@ -111,6 +112,8 @@ impl From<Spent> for StoreError {
 pub(crate) enum NoResponse {
     /// Another attempt would fail as well.
     Failed(StoreError),
+    /// The table is down, or has lost too many attempts.
+    Unavailable(StoreError),
     /// The budget is spent. Every attempt was refused, or none was made.
     Exhausted(String),
     /// The budget is spent, and an attempt was not answered: it may have taken effect.
@@ -122,16 +125,20 @@ impl NoResponse {
     pub(crate) fn of_change(self) -> StoreError {
         match self {
             Self::Unknown(why) => StoreError::OutcomeUnknown(why),
+            Self::Unavailable(error) => error,
             other => other.into(),
         }
     }
 }
 
 impl From<NoResponse> for StoreError {
-    /// Drops the difference between the last two, for calls that are harmless if they took effect unnoticed.
+    /// Forgets whether an attempt may have taken effect, for calls that are harmless if they took effect unnoticed.
     fn from(error: NoResponse) -> Self {
         match error {
-            NoResponse::Failed(error) => error,
+            NoResponse::Unavailable(Self::Unavailable { table, .. }) => {
+                Self::Unavailable { table, is_outcome_unknown: false }
+            }
+            NoResponse::Failed(error) | NoResponse::Unavailable(error) => error,
             NoResponse::Exhausted(why) | NoResponse::Unknown(why) => Self::Exhausted(why),
         }
     }
@@ -164,21 +171,34 @@ impl Store {
         let mut budget = self.retry_budget();
         let left = self.deadline.left(budget.started);
         budget.check("no time is left", left).map_err(|Spent(why)| NoResponse::Exhausted(why))?;
-        let mut is_unknown = false;
+        let mut lost = 0;
         loop {
-            let attempt = budget.cut_off("no response from the table", pin!(call(state))).await;
-            let (outcome, left) = attempt.map_err(|Spent(why)| NoResponse::Unknown(why))?;
+            let attempt = pin!(call(state));
+            let (outcome, left) = match &self.shared.outage_watch {
+                None => budget.cut_off(NO_RESPONSE, attempt).await.map_err(|Spent(why)| NoResponse::Unknown(why))?,
+                Some(watch) => {
+                    let mut watched = Box::pin(watch.attempt(self.runtime(), budget.attempts > 0, lost, attempt));
+                    match budget.cut_off(NO_RESPONSE, watched.as_mut()).await {
+                        Ok(Ok(ended)) => ended,
+                        Ok(Err(given_up)) => {
+                            return Err(NoResponse::Unavailable(watch.error(lost > 0 || given_up.was_sent)));
+                        }
+                        Err(Spent(_)) if lost > 0 => return Err(NoResponse::Unavailable(watch.error(true))),
+                        Err(Spent(why)) => return Err(NoResponse::Unknown(why)),
+                    }
+                }
+            };
             let why = match outcome {
                 Ok(answer) => return Ok(answer),
                 Err(Fault::Permanent(error)) => return Err(NoResponse::Failed(error)),
                 Err(Fault::Busy(why)) => why,
                 Err(Fault::Conflict(_)) => "transaction cancelled: TransactionConflict".to_owned(),
                 Err(Fault::Lost(why)) => {
-                    is_unknown = true;
+                    lost += 1;
                     why
                 }
             };
-            let spent = |Spent(why)| if is_unknown { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) };
+            let spent = |Spent(why)| if lost > 0 { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) };
             Box::pin(budget.next_call(&why)).await.map_err(spent)?;
             state = left;
         }

@@ -21,6 +21,11 @@ pub struct CacheDependencies {
 }
 
 impl CacheDependencies {
+    /// When the response was last known to be true, in milliseconds.
+    pub fn confirmed_at(&self) -> u64 {
+        self.read.millis()
+    }
+
     /// The bytes that it has on the heap.
     pub fn memory(&self) -> usize {
         self.heads.iter().map(|(subject, _)| size_of::<(Subject, u64)>() + subject_bytes(subject)).sum()

@@ -54,11 +54,7 @@ pub struct Answer {
 impl Crowd {
     /// Returns an empty registry.
     pub async fn new(seed: u64, assumptions: Assumptions) -> Self {
-        let runtime = Runtime {
-            clock: SharedTimeSource::new(PausedClock(Instant::now())),
-            sleep: SharedAsyncSleep::new(TokioSleep::new()),
-            ..instant_runtime(seed)
-        };
+        let runtime = paused_runtime(seed);
         let direct = TestTable::Embedded.registry(runtime.clone()).await;
         let model = ModelTable::new(direct.table(), runtime.entropy.next(), assumptions);
         Self { direct, model, runtime, subjects: Arc::default() }
@@ -164,6 +160,15 @@ async fn timed<T>(operation: impl Future<Output = Result<T, RegistryError>>) -> 
     let began = Instant::now();
     let error = operation.await.err();
     Answer { began, took: began.elapsed(), error }
+}
+
+/// A runtime on the clock of tokio, which a test pauses.
+pub fn paused_runtime(seed: u64) -> Runtime {
+    Runtime {
+        clock: SharedTimeSource::new(PausedClock(Instant::now())),
+        sleep: SharedAsyncSleep::new(TokioSleep::new()),
+        ..instant_runtime(seed)
+    }
 }
 
 /// The time of tokio since a moment.

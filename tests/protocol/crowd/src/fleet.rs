@@ -172,7 +172,7 @@ impl Deployment {
     async fn start(&self, writes: bool) -> HttpService {
         self.instances.lock().unwrap().started += 1;
         sleep(COLD_START).await;
-        let registry = self.crowd.process().registry;
+        let registry = self.crowd.process().registry.with_store(|store| store.with_outage_watch("crowd"));
         registry.store().check_layout(writes).await.unwrap();
         let mut options = HttpOptions {
             access: if writes { registrar_http::Access::All } else { registrar_http::Access::ReadsOnly },

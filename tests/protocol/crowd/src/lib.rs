@@ -18,7 +18,7 @@ mod report;
 mod table;
 
 pub use counts::Counts;
-pub use crowd::{Answer, Crowd, DEADLINE, Process};
+pub use crowd::{Answer, Crowd, DEADLINE, Process, paused_runtime};
 pub use fleet::{Fleet, FleetReport, Work};
 pub use report::Report;
 pub use table::{Assumptions, ModelTable};

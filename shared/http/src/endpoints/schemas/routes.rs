@@ -111,6 +111,7 @@ pub(crate) static BY_ID: Route = Route::get(
         success: Success::json("The schema.", Named(api::SchemaString::NAME)),
     },
 )
+.outlasts_outage()
 .cacheable()
 .details(DELETED_TOO)
 .query(&[&SUBJECT, &FORMAT, &REFERENCE_FORMAT, &FETCH_MAX_ID, &FIND_TAGS])
@@ -157,6 +158,7 @@ pub(crate) static TEXT_BY_ID: Route = Route::get(
         success: Success::schema_text(),
     },
 )
+.outlasts_outage()
 .details(DELETED_TOO)
 .query(&[&SUBJECT, &FORMAT])
 .errors(&[SchemaNotFound])
@@ -226,6 +228,7 @@ pub(crate) static BY_GUID: Route = Route::get(
         success: Success::json("The schema.", Named(api::SchemaString::NAME)),
     },
 )
+.outlasts_outage()
 .cacheable()
 .details("The default context is searched first, then the others in order.")
 .query(&[&FORMAT])

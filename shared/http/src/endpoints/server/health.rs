@@ -10,8 +10,8 @@ use registrar_api::ErrorCode::Unavailable;
 use registrar_store::{Deadline, TimeLimit};
 use std::time::Duration;
 
-/// Probes of orchestrators give up after a few seconds.
-const PROBE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(2));
+/// Probes of orchestrators give up after a few seconds. An outage is known within three.
+const PROBE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(3));
 
 pub(crate) static LIVE: Route = Route::get(
     "/live",
@@ -56,7 +56,7 @@ pub(crate) static READY: Route = Route::get(
         group: "Server",
         summary: "Check that the table can be read",
         activity: "answering a probe",
-        success: Success::json("It could be read within the last second.", Named(api::Health::NAME)),
+        success: Success::json("It could be read within the last second, or it is down and this process has cached responses to send (`degraded`).", Named(api::Health::NAME)),
     },
 )
 .errors(&[Unavailable])
@@ -65,18 +65,25 @@ pub(crate) static READY: Route = Route::get(
 async fn ready(call: Call) -> Answer {
     if is_ready(&call).await {
         up(call).await
+    } else if call.shared.response_cache.as_ref().is_some_and(|cache| cache.bridges_outage(call.registry().store())) {
+        json(&api::Health { status: "degraded".into() })
     } else {
         Err(Failure::Unavailable("the table cannot be read".to_owned()))
     }
 }
 
 async fn is_ready(call: &Call) -> bool {
+    let store = call.registry().store();
     let mut last = call.shared.readiness.lock().await;
-    if let Some((_, is_ready)) = last.filter(|(at, _)| at.abs_diff(call.now()) < 1_000) {
+    if let Some((_, is_ready)) = last.filter(|(at, _)| at.abs_diff(call.now()) < 1_000)
+        && !store.is_down()
+    {
         return is_ready;
     }
-    let probe = call.registry().store().for_request(&Deadline::new(PROBE_TIME)).check_layout(false).await;
-    let is_ready = probe.inspect_err(|error| tracing::warn!(%error, "not ready")).is_ok();
-    *last = Some((call.now(), is_ready));
-    is_ready
+    let probe = store.for_request(&Deadline::new(PROBE_TIME)).check_layout(false).await;
+    // The store answers for a table that is down, without a read, and has logged it.
+    if !store.is_down() {
+        *last = Some((call.now(), probe.as_ref().inspect_err(|error| tracing::warn!(%error, "not ready")).is_ok()));
+    }
+    probe.is_ok()
 }

@@ -59,6 +59,7 @@ pub(crate) static LOOKUP: Route = Route::post(
         success: Success::json("The version.", Named(api::Schema::NAME)),
     },
 )
+.outlasts_outage()
 .cacheable()
 .query(&[&NORMALIZE, &FORMAT, &DELETED])
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
@@ -110,6 +111,7 @@ pub(crate) static WITH_METADATA: Route = Route::get(
         success: Success::json("The version.", Named(api::Schema::NAME)),
     },
 )
+.outlasts_outage()
 .details("Without properties, the latest version that has metadata.")
 .query(&[&KEY, &VALUE, &FORMAT, &DELETED])
 .errors(&[SubjectNotFound, SchemaNotFound])

@@ -63,6 +63,7 @@ pub(crate) static REGISTER: Route = Route::post(
         success: Success::json("The registered schema.", Named(api::RegisterSchemaResponse::NAME)),
     },
 )
+.outlasts_outage()
 .cacheable()
 .details("If the subject already has the schema, its version is returned and nothing is written.")
 .writes()
@@ -109,6 +110,7 @@ pub(crate) static GET: Route = Route::get(
         success: Success::json("The version.", Named(api::Schema::NAME)),
     },
 )
+.outlasts_outage()
 .cacheable()
 .query(&[&FORMAT, &REFERENCE_FORMAT, &DELETED, &FIND_TAGS, &CREATED_BY])
 .errors(&[Disabled, SubjectNotFound, VersionNotFound, InvalidVersion])
@@ -144,6 +146,7 @@ pub(crate) static TEXT: Route = Route::get(
         success: Success::schema_text(),
     },
 )
+.outlasts_outage()
 .cacheable()
 .query(&[&FORMAT, &DELETED])
 .errors(&[Disabled, SubjectNotFound, VersionNotFound, InvalidVersion])

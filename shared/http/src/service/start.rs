@@ -1,0 +1,57 @@
+//! What a process does before its first request.
+
+use super::HttpService;
+use crate::Access;
+use crate::gate::Gate;
+use crate::protocol::failure::Failure;
+use crate::protocol::random::random;
+use crate::protocol::refusal::Refusal;
+use futures_util::future::BoxFuture;
+use http::HeaderMap;
+
+impl HttpService {
+    /// Call this at the start of a process. It gives a closed registry its first epoch, if the process may write, and reads the policy and
+    /// the keys of a table. Requests are judged correctly without it, so a failure is only logged.
+    pub fn prepare(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            if self.shared.options.gate.only_reports() {
+                tracing::warn!(
+                    "access is report-only: everybody may read and change schemas, also without credentials"
+                );
+            }
+            if let Some(gate) = &self.shared.gate
+                && !self.shared.options.has_only_pages()
+                && let Err(failure) = self.prepare_gate(gate).await
+            {
+                let Refusal { message, detail, .. } = self.refusal(failure, None);
+                tracing::warn!(error = detail.unwrap_or(message), "the policy was not read or begun at the start");
+            }
+        })
+    }
+
+    async fn prepare_gate(&self, gate: &Gate) -> Result<(), Failure> {
+        let options = &self.shared.options;
+        let registry = self.shared.registry.for_request(&self.deadline());
+        // An embedded table has no round trips to save.
+        let is_remote = registry.store().has_outage_watch();
+        let has_policy = is_remote && gate.preload(registry.store()).await?;
+        if !has_policy && options.access == Access::All && !options.replica {
+            registry.begin_policy(random()?).await?;
+            if is_remote {
+                gate.preload(registry.store()).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Turns the feed of changes on at the start of a process. The error is one line.
+    pub fn turn_feed_on(&self) -> BoxFuture<'_, Result<(), String>> {
+        Box::pin(async move {
+            let registry = self.shared.registry.for_request(&self.deadline());
+            let registry = self.shared.options.audit.authored(registry, "switchChanges", None, &HeaderMap::new());
+            let Err(error) = registry.switch_feed(true).await else { return Ok(()) };
+            let Refusal { message, detail, .. } = self.refusal(error.into(), None);
+            Err(detail.map_or_else(|| message.clone(), |detail| format!("{message}: {detail}")))
+        })
+    }
+}

@@ -1,0 +1,62 @@
+//! A table that is down (`docs/operate/outages.md`).
+//!
+//! `health` decides that it is, and `watched_call` lets each call wait for that verdict instead of trying on. `sightings` tells which
+//! cached responses and credentials the process has seen become untrue, so that the others can be used meanwhile.
+
+mod health;
+mod sightings;
+mod watched_call;
+
+pub use sightings::Basis;
+
+use crate::Store;
+use health::Health;
+use sightings::Sightings;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+/// What a process that serves requests knows about a table behind a network.
+#[derive(Debug)]
+pub(crate) struct OutageWatch {
+    health: Arc<Health>,
+    sightings: Sightings,
+}
+
+impl Store {
+    /// The same table for a process that serves requests, which fail fast while the table of this name is down. A command has no
+    /// client that waits, so it tries until its deadline instead.
+    #[must_use]
+    pub fn with_outage_watch(mut self, name: &str) -> Self {
+        let health = Arc::new(Health::new(name, Arc::clone(&self.shared.table), self.runtime().clone()));
+        Arc::make_mut(&mut self.shared).outage_watch =
+            Some(Arc::new(OutageWatch { health, sightings: Sightings::default() }));
+        self
+    }
+
+    /// Whether the table can be found to be down.
+    pub fn has_outage_watch(&self) -> bool {
+        self.shared.outage_watch.is_some()
+    }
+
+    /// For how long the table has been known to be down; `None` if it is not.
+    pub fn down_for(&self) -> Option<Duration> {
+        self.shared.outage_watch.as_ref()?.health.down_for()
+    }
+
+    /// Whether the table is known to be down. The log has said so, and need not repeat it for each failure.
+    pub fn is_down(&self) -> bool {
+        self.down_for().is_some()
+    }
+
+    /// Probes a table that is down or in doubt. A process that runs between requests starts this every second, so that no request has to.
+    pub async fn probe_if_failing(&self) {
+        if let Some(watch) = &self.shared.outage_watch {
+            watch.health.probe_in_background().await;
+        }
+    }
+}
+
+/// No value behind these locks is left half changed by a panic.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

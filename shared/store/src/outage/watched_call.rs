@@ -1,0 +1,64 @@
+//! One attempt at a call, which ends early if the table is down.
+
+use super::OutageWatch;
+use super::health::MOST_FAILURES;
+use crate::table::Fault;
+use crate::{Runtime, StoreError};
+use aws_smithy_async::rt::sleep::AsyncSleep;
+use futures_util::future::{Either, select};
+use std::pin::{Pin, pin};
+use std::time::Duration;
+
+const TICK: Duration = Duration::from_millis(250);
+/// A diagnosis begins when the table has answered no call for this many ticks.
+const SILENT_TICKS: u32 = 3;
+
+/// Why an attempt has no outcome.
+pub(crate) struct GivenUp {
+    pub(crate) was_sent: bool,
+}
+
+impl OutageWatch {
+    /// Makes an attempt. `lost` counts the earlier ones that ended in a server error or in silence. They are limited even while other
+    /// calls succeed, whereas throttling and conflicts only cost time.
+    pub(crate) async fn attempt<T, S>(
+        &self,
+        runtime: &Runtime,
+        is_retry: bool,
+        lost: u32,
+        call: Pin<&mut impl Future<Output = (Result<T, Fault>, S)>>,
+    ) -> Result<(Result<T, Fault>, S), GivenUp> {
+        if lost >= MOST_FAILURES || !self.health.admits(is_retry).await {
+            return Err(GivenUp { was_sent: false });
+        }
+        // The usual waits would use up the attempts within half a second.
+        if lost >= MOST_FAILURES / 2 {
+            runtime.sleep.sleep(TICK).await;
+        }
+        match select(call, pin!(self.silence(runtime))).await {
+            Either::Left((ended, _)) => {
+                self.health.note(ended.0.as_ref().err());
+                Ok(ended)
+            }
+            Either::Right(_) => Err(GivenUp { was_sent: true }),
+        }
+    }
+
+    pub(crate) fn error(&self, is_outcome_unknown: bool) -> StoreError {
+        self.health.error(is_outcome_unknown)
+    }
+
+    /// Ends once the table is down. It counts ticks and not time, so that a process that was stalled blames nothing on the table.
+    async fn silence(&self, runtime: &Runtime) {
+        let mut silent = 0;
+        while self.health.down_for().is_none() {
+            let answers = self.health.answers();
+            runtime.sleep.sleep(TICK).await;
+            silent = if self.health.answers() == answers { silent + 1 } else { 0 };
+            if silent == SILENT_TICKS {
+                self.health.diagnose().await;
+                silent = 0;
+            }
+        }
+    }
+}

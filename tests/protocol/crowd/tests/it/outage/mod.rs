@@ -1,0 +1,153 @@
+//! A table that fails, hangs or throttles, in simulated time (`docs/operate/outages.md`).
+
+#![cfg(test)]
+
+mod promises;
+mod seeded;
+
+use bytes::Bytes;
+use http::{Request, Response};
+use registrar_crowd::paused_runtime;
+use registrar_embedded::Memory;
+use registrar_harness::TestKey;
+use registrar_http::{AccessMode, HttpOptions, HttpService, ResponseCacheOptions, service};
+use registrar_registry::{Registry, Settings};
+use registrar_store::Store;
+use registrar_store::table::{Call, Fault, Observed, Observer, Operation, Table};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+const OWNER: TestKey = TestKey::new(1, 1);
+const CLIENT: TestKey = TestKey::new(2, 2);
+const ROUND_TRIP: Duration = Duration::from_millis(5);
+const SECOND: Duration = Duration::from_secs(1);
+const OUTAGES: [Failing; 3] = [Failing::Errors, Failing::Hangs, Failing::Throttles];
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Failing {
+    #[default]
+    Not,
+    /// A call takes effect, and its response is lost.
+    Errors,
+    Hangs,
+    Throttles,
+    ThrottlesOnly(Operation),
+    LosesOnly(Operation),
+}
+
+/// The way of one process to the table: how it fails, and how many calls have taken it since that was set.
+#[derive(Clone, Debug, Default)]
+struct Network(Arc<Mutex<(Failing, usize)>>);
+
+impl Network {
+    fn set(&self, failing: Failing) {
+        *self.0.lock().unwrap() = (failing, 0);
+    }
+
+    fn calls(&self) -> usize {
+        self.0.lock().unwrap().1
+    }
+}
+
+impl Observer for Network {
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
+        Box::pin(async move {
+            self.0.lock().unwrap().1 += 1;
+            sleep(ROUND_TRIP).await;
+            let failing = self.0.lock().unwrap().0;
+            if failing == Failing::Hangs {
+                // The time limit of the SDK.
+                sleep(5 * SECOND).await;
+                Err(Fault::Lost("timed out".to_owned()))
+            } else if [Failing::Throttles, Failing::ThrottlesOnly(operation)].contains(&failing) {
+                Err(Fault::Busy("throttled".to_owned()))
+            } else if [Failing::Errors, Failing::LosesOnly(operation)].contains(&failing) {
+                call.await.and(Err(Fault::Lost("500".to_owned())))
+            } else {
+                call.await
+            }
+        })
+    }
+}
+
+fn options() -> HttpOptions {
+    let response_cache =
+        ResponseCacheOptions { bytes: 8 << 20, outage: Duration::from_hours(1), ..ResponseCacheOptions::default() };
+    let mut options = HttpOptions { response_cache, ..HttpOptions::default() };
+    options.gate.mode = Some(AccessMode::Keys);
+    options
+}
+
+/// A table with two keys, and a process that meets no faults and caches nothing.
+struct Scene {
+    table: Arc<dyn Table>,
+    network: Network,
+    other: HttpService,
+}
+
+impl Scene {
+    async fn new(seed: u64) -> Self {
+        let table: Arc<dyn Table> = Arc::new(Memory::new().unwrap());
+        let registry = Registry::new(Store::new(Arc::clone(&table), paused_runtime(seed)), Settings::default());
+        registry.store().check_layout(true).await.unwrap();
+        registry.create_key(&OWNER.item(&["administrator"])).await.unwrap();
+        registry.create_key(&CLIENT.item(&["developer"])).await.unwrap();
+        let other = service(registry, HttpOptions { response_cache: ResponseCacheOptions::default(), ..options() });
+        other.prepare().await;
+        let network = Network::default();
+        Self { table: Arc::new(Observed { table, observer: network.clone() }), network, other }
+    }
+
+    /// A process that does nothing between requests.
+    async fn function(&self, options: HttpOptions) -> HttpService {
+        let store = Store::new(Arc::clone(&self.table), self.other.registry().store().runtime().clone())
+            .with_outage_watch("schemas");
+        store.check_layout(false).await.unwrap();
+        let process = service(Registry::new(store, Settings::default()), options);
+        process.prepare().await;
+        process
+    }
+
+    /// A process that probes by itself, as `serve` does.
+    async fn server(&self, options: HttpOptions) -> HttpService {
+        let process = self.function(options).await;
+        let store = process.registry().store().clone();
+        tokio::spawn(async move {
+            loop {
+                sleep(SECOND).await;
+                let store = store.clone();
+                tokio::spawn(async move { store.probe_if_failing().await });
+            }
+        });
+        process
+    }
+}
+
+/// A request for a schema that is compatible with all others.
+fn posting(path: &str, mark: impl std::fmt::Display) -> String {
+    let schema = serde_json::json!({ "type": "record", "name": "R", "doc": mark.to_string(), "fields": [] });
+    format!("POST {path} {}", serde_json::json!({ "schema": schema.to_string() }))
+}
+
+/// Sends `METHOD PATH BODY`.
+async fn ask(process: &HttpService, key: TestKey, line: &str) -> Response<Bytes> {
+    let mut words = line.splitn(3, ' ');
+    let request =
+        Request::builder().method(words.next().unwrap()).uri(words.next().unwrap()).header("x-api-key", key.header());
+    process.answer(request.body(words.next().unwrap_or_default().to_owned().into()).unwrap()).await
+}
+
+async fn must(process: &HttpService, key: TestKey, line: &str) -> Response<Bytes> {
+    let response = ask(process, key, line).await;
+    assert!(response.status().is_success() && !is_stale(&response), "{line}: {response:?}");
+    response
+}
+
+fn is_stale(response: &Response<Bytes>) -> bool {
+    response.headers().contains_key("age")
+}
+
+fn text(response: &Response<Bytes>) -> &str {
+    std::str::from_utf8(response.body()).unwrap()
+}
