@@ -13,7 +13,8 @@ import sys
 from typing import Any
 
 VERSIONS = {"ministack": "1.5.33", "aws-sam-translator": "1.115.0"}
-API_HOST = "https://${Api}.execute-api.${AWS::Region}.${AWS::URLSuffix}"
+# The host of a private API also names a VPC endpoint.
+API_HOST = re.compile(r"https://\$\{Api\}(-\$\{Endpoint\})?" + re.escape(".execute-api.${AWS::Region}.${AWS::URLSuffix}"))
 
 
 def accept_code_deploy() -> None:
@@ -29,7 +30,7 @@ def accept_code_deploy() -> None:
 
 def corrected(template: dict[str, Any], url: str) -> dict[str, Any]:
     """Outputs must not name a host of AWS, and the reference to a secret is its ARN, where ministack has its name."""
-    text = json.dumps(template).replace(API_HOST, url + "/_aws/execute-api/${Api}")
+    text = API_HOST.sub(url + "/_aws/execute-api/${Api}", json.dumps(template))
     for name, resource in template["Resources"].items():
         if resource["Type"] == "AWS::SecretsManager::Secret":
             text = text.replace(json.dumps({"Ref": name}), json.dumps({"Fn::GetAtt": [name, "Arn"]}))

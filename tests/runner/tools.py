@@ -163,6 +163,7 @@ def go_confluent() -> None:
 TOOLS: dict[str, Callable[[], None]] = {
     # hkdf is one file of Python, and has no wheel.
     "python": partial(python, "main", "--no-binary", "hkdf"),
+    "python-awscli": partial(python, "awscli"),
     "python-checkov": partial(python, "checkov"),
     "python-install": partial(python, "install"),
     "python-lint": partial(python, "lint"),
