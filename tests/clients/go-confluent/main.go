@@ -87,7 +87,14 @@ func fetch(withoutRetries bool) {
 	if withoutRetries {
 		config.MaxRetries = 0
 	}
-	must(must(sr.NewClient(config)).GetBySubjectAndID("orders-value", 1))
+	reader := must(avro.NewDeserializer(must(sr.NewClient(config)), serde.ValueSerde, avro.NewDeserializerConfig()))
+	var order struct {
+		ID int64 `avro:"id"`
+	}
+	must(0, reader.DeserializeInto("orders", []byte{0, 0, 0, 0, 1, 2}, &order))
+	if order.ID != 1 {
+		panic("wrong value")
+	}
 }
 
 func main() {

@@ -12,7 +12,10 @@ public class Fetch {
     var deserializer = new KafkaAvroDeserializer();
     deserializer.configure(settings, false);
     try {
-      deserializer.deserialize("orders", new byte[] {0, 0, 0, 0, 1, 2});
+      var order = deserializer.deserialize("orders", new byte[] {0, 0, 0, 0, 1, 2});
+      if (!order.toString().equals("{\"id\": 1}")) {
+        throw new IllegalStateException("wrong value: " + order);
+      }
     } catch (RuntimeException error) {
       // Some of Kafka's exceptions have no stack trace, and the launcher of source files fails to print those.
       System.err.println(error);

@@ -48,12 +48,16 @@ def registry():
         yield server.url
 
 
+def is_fetch(request):
+    return request.path.startswith("/schemas/ids/1")
+
+
 def fetch(registry, client, status, *settings):
-    """The first request gets the gateway's refusal, if there is a status."""
+    """The first fetch gets the gateway's refusal, if there is a status. Some deserializers ask for the topic's association before it."""
     refusals = [Response({"error_code": status, "message": REFUSALS[status]}, status, {"Content-Type": "application/json"})] if status else []
-    with Stub(lambda request: refusals.pop() if refusals else forward(registry, request)) as gateway:
+    with Stub(lambda request: refusals.pop() if refusals and is_fetch(request) else forward(registry, request)) as gateway:
         ended = subprocess.run([*PROGRAMS[client], gateway.url, *settings], capture_output=True, text=True, timeout=SECONDS)
-    assert gateway.requests and gateway.requests[0].path.startswith("/schemas/ids/1"), ended.stderr
+    assert any(map(is_fetch, gateway.requests)), ended.stderr
     return ended
 
 
