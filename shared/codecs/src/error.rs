@@ -1,9 +1,10 @@
 //! Why a message, a value or a schema is refused.
 
+use registrar_text::shorten;
 use std::fmt;
 
 /// Libraries quote their input, which may have megabytes.
-const MAX_QUOTED_BYTES: usize = 300;
+const MAX_QUOTED_CHARS: usize = 300;
 
 pub(crate) type Result<T> = std::result::Result<T, CodecError>;
 
@@ -60,7 +61,7 @@ impl CodecError {
 
     #[cold]
     pub(crate) fn new(problem: impl fmt::Display) -> Self {
-        Self { problem: shortened(&problem.to_string()), path: Vec::new(), cause: Cause::Other }
+        Self { problem: shorten(&problem.to_string(), MAX_QUOTED_CHARS), path: Vec::new(), cause: Cause::Other }
     }
 
     pub(crate) fn of_schema(problem: impl fmt::Display) -> Self {
@@ -69,7 +70,7 @@ impl CodecError {
 
     /// Returns the error as the object or array that holds `member` reports it.
     pub(crate) fn within(mut self, member: &str) -> Self {
-        self.path.push(shortened(member));
+        self.path.push(shorten(member, MAX_QUOTED_CHARS));
         self
     }
 
@@ -78,14 +79,15 @@ impl CodecError {
         Self { problem: format!("{effect}: {}", self.problem), ..self }
     }
 
+    /// Whether the way to the problem leads through these members, the outermost first.
+    pub(crate) fn lies_within<'a>(&self, members: impl IntoIterator<Item = &'a str>) -> bool {
+        let mut path = self.path.iter().rev();
+        members.into_iter().all(|member| path.any(|step| step == member))
+    }
+
     pub(crate) fn depth(&self) -> usize {
         self.path.len()
     }
-}
-
-fn shortened(text: &str) -> String {
-    let end = text.floor_char_boundary(MAX_QUOTED_BYTES);
-    if end == text.len() { text.to_owned() } else { format!("{}…", &text[..end]) }
 }
 
 impl fmt::Display for CodecError {

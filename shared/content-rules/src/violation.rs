@@ -75,8 +75,5 @@ impl From<String> for Undecided {
 
 /// Returns the beginning of a text that a client has chosen.
 pub(crate) fn shortened(text: &str) -> String {
-    match text.char_indices().nth(SHOWN_CHARACTERS) {
-        Some((end, _)) => format!("{}...", &text[..end]),
-        None => text.to_owned(),
-    }
+    registrar_text::shorten(text, SHOWN_CHARACTERS)
 }

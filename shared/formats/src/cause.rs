@@ -105,10 +105,6 @@ impl Cause {
 
 /// Cuts a part of a schema to the length that a sentence can hold.
 pub(crate) fn brief(text: &str) -> String {
-    const MAX_BYTES: usize = 120;
-    if text.len() <= MAX_BYTES {
-        text.to_owned()
-    } else {
-        format!("{}...", &text[..text.floor_char_boundary(MAX_BYTES)])
-    }
+    const MAX_CHARS: usize = 120;
+    registrar_text::shorten(text, MAX_CHARS)
 }

@@ -18,6 +18,8 @@ struct Origin {
     is_remote_reference: bool,
     /// The documents of a JSON Schema that the error lies in, from the inside out.
     documents: Vec<String>,
+    line: Option<usize>,
+    pointer: Option<String>,
 }
 
 impl SchemaError {
@@ -34,8 +36,35 @@ impl SchemaError {
     /// The same error at a JSON pointer of a document.
     pub(crate) fn at(self, document: &str, pointer: &str) -> Self {
         let mut origin = self.origin.unwrap_or_default();
+        if document.is_empty() && origin.pointer.is_none() {
+            origin.pointer = Some(pointer.to_owned());
+        }
         origin.documents.push(document.to_owned());
         Self { message: format!("{document}#{pointer}: {}", self.message).into(), origin: Some(origin) }
+    }
+
+    pub(crate) fn with_line(mut self, line: usize) -> Self {
+        self.origin.get_or_insert_default().line = Some(line);
+        self
+    }
+
+    pub(crate) fn with_pointer(mut self, pointer: &str) -> Self {
+        self.origin.get_or_insert_default().pointer = Some(pointer.to_owned());
+        self
+    }
+
+    pub(crate) fn prefixed(self, prefix: &str) -> Self {
+        Self { message: format!("{prefix}{}", self.message).into(), ..self }
+    }
+
+    /// The line of a syntax error in the schema's own text, counted from 1.
+    pub fn line(&self) -> Option<usize> {
+        self.origin.as_ref()?.line
+    }
+
+    /// The JSON pointer of the wrong value in the schema's own text.
+    pub fn pointer(&self) -> Option<&str> {
+        self.origin.as_ref()?.pointer.as_deref()
     }
 
     pub(crate) fn is_remote_reference(&self) -> bool {

@@ -7,11 +7,15 @@
 mod comments;
 mod encoding;
 mod file;
+mod rewrite;
+mod shell;
 mod stream;
 mod terminal;
 
 pub use comments::Comments;
 pub use encoding::{check_start, decode, line, secret, secret_bytes};
 pub use file::{MAX_BYTES, expand_home, read, read_bytes, read_from, read_latin1};
+pub use rewrite::{LineEdit, rewritten};
+pub use shell::{Command, shell_quoted, shell_word};
 pub use stream::TextStream;
-pub use terminal::{printable, printable_line};
+pub use terminal::{printable, printable_line, shorten};

@@ -12,6 +12,14 @@ pub fn printable_line(text: &str) -> Cow<'_, str> {
     escape(text, char::is_control)
 }
 
+/// Returns at most `max_chars` characters of a text, and three dots in place of the rest.
+pub fn shorten(text: &str, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
+        Some((end, _)) => format!("{}...", &text[..end]),
+        None => text.to_owned(),
+    }
+}
+
 fn escape(text: &str, is_obeyed: impl Fn(char) -> bool) -> Cow<'_, str> {
     if !text.contains(&is_obeyed) {
         return Cow::Borrowed(text);

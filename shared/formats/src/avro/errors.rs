@@ -8,17 +8,14 @@ const SHOWN: usize = 200;
 
 /// `text`, cut after as many characters as a message may quote.
 pub(super) fn shorten(text: &str) -> String {
-    match text.char_indices().nth(SHOWN) {
-        Some((end, _)) => format!("{}...", &text[..end]),
-        None => text.to_owned(),
-    }
+    registrar_text::shorten(text, SHOWN)
 }
 
 /// An error about the value with the id `source`.
 pub(super) fn error_at(json: &Json, source: u32, what: &str) -> SchemaError {
     let pointer = json.root().pointer_to(source);
     let place = if pointer.is_empty() { "/" } else { &pointer };
-    SchemaError::new(format!("{what} (at {place})"))
+    SchemaError::new(format!("{what} (at {place})")).with_pointer(&pointer)
 }
 
 /// The text of a value, cut after as many characters.

@@ -35,7 +35,8 @@ pub(super) fn read(graph: &mut Graph, text: &str, strictness: Strictness) -> Res
     if text.trim_matches(|c: char| c <= ' ').is_empty() {
         return Err(SchemaError::new("Empty schema"));
     }
-    let (json, length) = Json::parse_prefix(text, syntax).map_err(|error| SchemaError::new(error.to_string()))?;
+    let (json, length) = Json::parse_prefix(text, syntax)
+        .map_err(|error| SchemaError::new(error.to_string()).with_line(error.line()))?;
     let first = graph.len();
     let root = Reading { graph, json: &json, strictness, stack: Vec::new() }.run()?;
     let root = resolve::finish(graph, &json, first, root, strictness)?;

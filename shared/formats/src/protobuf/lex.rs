@@ -32,13 +32,6 @@ pub(super) struct Reader<'a> {
 /// How many characters a message may have: it quotes words, which can be as long as the text.
 const MAX_MESSAGE: usize = 1000;
 
-fn shortened(message: &str) -> String {
-    match message.char_indices().nth(MAX_MESSAGE) {
-        Some((end, _)) => format!("{}...", &message[..end]),
-        None => message.to_owned(),
-    }
-}
-
 /// Whether a character belongs to a word.
 fn is_word(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-' | b'.')
@@ -69,7 +62,8 @@ impl<'a> Reader<'a> {
     }
 
     pub(super) fn error_at(&self, place: TextPlace, message: impl AsRef<str>) -> SchemaError {
-        SchemaError::new(format!("Syntax error in {}: {}", self.show(place), shortened(message.as_ref())))
+        let message = registrar_text::shorten(message.as_ref(), MAX_MESSAGE);
+        SchemaError::new(format!("Syntax error in {}: {message}", self.show(place))).with_line(place.line + 1)
     }
 
     fn byte(&self) -> Option<u8> {
@@ -137,7 +131,8 @@ impl<'a> Reader<'a> {
             // Here alone, Wire counts columns from 0.
             let column = self.text.get(place.line_start..place.offset).unwrap_or_default().encode_utf16().count();
             let message = "field and constant names cannot start with a digit";
-            return Err(SchemaError::new(format!("Syntax error in :{}:{column}: {message}", place.line + 1)));
+            let line = place.line + 1;
+            return Err(SchemaError::new(format!("Syntax error in :{line}:{column}: {message}")).with_line(line));
         }
         Ok(word)
     }

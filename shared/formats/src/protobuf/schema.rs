@@ -286,5 +286,5 @@ fn read(text: &str) -> Result<File, SchemaError> {
         Err(error) => error,
     };
     // The error of the text is the better message.
-    from_descriptor::read(text).map_err(|_| SchemaError::new(format!("Could not parse Protobuf - {error}")))
+    from_descriptor::read(text).map_err(|_| error.prefixed("Could not parse Protobuf - "))
 }

@@ -7,6 +7,7 @@ use maud::{Markup, html};
 use registrar_client::{Call, calls};
 use registrar_http::AccessMode;
 use registrar_model::Subject;
+use registrar_text::shell_quoted;
 use serde_json::{Value, json};
 
 const FIRST_SCHEMA: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}"#;
@@ -19,10 +20,10 @@ pub(crate) fn curl(page: &Page<'_>, call: &Call<impl Sized>) -> Markup {
 
 /// The same for a route of the OpenAPI document.
 pub(crate) fn curl_of(page: &Page<'_>, method: &str, route: &str, body: Option<&Value>) -> Markup {
-    let url = page
-        .site
-        .api()
-        .map_or_else(|| format!("\"$SCHEMA_REGISTRY_URL\"{}", quoted(route)), |api| quoted(&format!("{api}{route}")));
+    let url = page.site.api().map_or_else(
+        || format!("\"$SCHEMA_REGISTRY_URL\"{}", shell_quoted(route)),
+        |api| shell_quoted(&format!("{api}{route}")),
+    );
     // Otherwise curl resolves the subjects `.` and `..`, and calls another route.
     let has_dots = route.split(['/', '?']).any(|segment| matches!(segment, "." | ".."));
     let url = if has_dots { format!("--path-as-is {url}") } else { url };
@@ -37,14 +38,10 @@ pub(crate) fn curl_of(page: &Page<'_>, method: &str, route: &str, body: Option<&
     };
     let mut lines = vec![if method == "GET" { format!("curl {url}") } else { format!("curl -X {method} {url}") }];
     lines.extend(credentials.map(str::to_owned));
-    lines
-        .extend(body.map(|body| format!("-H 'Content-Type: application/json' \\\n  -d {}", quoted(&body.to_string()))));
+    lines.extend(
+        body.map(|body| format!("-H 'Content-Type: application/json' \\\n  -d {}", shell_quoted(&body.to_string()))),
+    );
     code::plain("Command", &lines.join(" \\\n  "))
-}
-
-/// One word for a shell, whatever it contains.
-fn quoted(text: &str) -> String {
-    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 /// The command that registers a small schema.

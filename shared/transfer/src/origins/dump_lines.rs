@@ -80,6 +80,5 @@ fn before_end_of_kcat(line: &str) -> Option<&str> {
 /// Returns the beginning of a line for a message.
 pub(super) fn quoted(line: &str) -> String {
     const CHARACTERS: usize = 160;
-    let start: String = line.chars().take(CHARACTERS).collect();
-    format!("`{start}{}`", if start.len() < line.len() { "…" } else { "" })
+    format!("`{}`", registrar_text::shorten(line, CHARACTERS))
 }

@@ -1,0 +1,60 @@
+//! An edited text in the encoding and with the line ends of its file.
+
+const MARK: &[u8] = "\u{feff}".as_bytes();
+
+/// What an edit does with a line of a decoded text.
+#[derive(Clone, Copy, Debug)]
+pub enum LineEdit<'a> {
+    /// The next line stays.
+    Keep,
+    /// The next line is removed.
+    Remove,
+    /// This line is added.
+    Add(&'a str),
+}
+
+/// Returns the bytes of a file after edits of the text that [`decode`](crate::decode) has made of it. Lines that stay keep their bytes.
+pub fn rewritten(file: &[u8], edits: &[LineEdit<'_>]) -> Vec<u8> {
+    match file {
+        [0xff, 0xfe, ..] => in_utf16(file, edits, u16::from_le_bytes, u16::to_le_bytes),
+        [0xfe, 0xff, ..] => in_utf16(file, edits, u16::from_be_bytes, u16::to_be_bytes),
+        _ => in_bytes(file, edits),
+    }
+}
+
+fn in_utf16(file: &[u8], edits: &[LineEdit<'_>], read: fn([u8; 2]) -> u16, write: fn(u16) -> [u8; 2]) -> Vec<u8> {
+    let units: Vec<_> = file.as_chunks().0.iter().copied().map(read).collect();
+    let edited = in_bytes(String::from_utf16_lossy(&units).as_bytes(), edits);
+    String::from_utf8_lossy(&edited).encode_utf16().flat_map(write).collect()
+}
+
+fn in_bytes(file: &[u8], edits: &[LineEdit<'_>]) -> Vec<u8> {
+    let body = file.strip_prefix(MARK).unwrap_or(file);
+    let is_latin1 = str::from_utf8(body).is_err();
+    let separator = if body.contains(&b'\n') { b'\n' } else { b'\r' };
+    let mut lines = body.split_inclusive(|&byte| byte == separator).peekable();
+    let mut end = lines.peek().copied().and_then(line_end).unwrap_or("\n");
+    let mut edited = file[..file.len() - body.len()].to_vec();
+    for edit in edits {
+        if let LineEdit::Add(line) = edit {
+            edited.extend(encoded(line.replace('\n', end), is_latin1));
+        } else if let Some(line) = lines.next() {
+            end = line_end(line).unwrap_or(end);
+            if matches!(edit, LineEdit::Keep) {
+                edited.extend(line);
+            }
+        }
+    }
+    edited
+}
+
+fn line_end(line: &[u8]) -> Option<&'static str> {
+    ["\r\r\n", "\r\n", "\n", "\r"].into_iter().find(|end| line.ends_with(end.as_bytes()))
+}
+
+fn encoded(line: String, is_latin1: bool) -> Vec<u8> {
+    if is_latin1 && let Ok(bytes) = line.chars().map(u8::try_from).collect() {
+        return bytes;
+    }
+    line.into_bytes()
+}

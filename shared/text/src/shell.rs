@@ -1,0 +1,86 @@
+//! Commands that can be pasted into a POSIX shell.
+
+use std::fmt;
+
+/// Returns a text as one word of a command, on one line.
+pub fn shell_word(text: &str) -> String {
+    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "_-./:@=".contains(letter);
+    // zsh expands a word that begins with an equals sign.
+    if !text.is_empty() && !text.starts_with('=') && text.chars().all(is_plain) {
+        return text.to_owned();
+    }
+    if text.contains(char::is_control) {
+        // Output is escaped for the terminal, so the shell has to make these characters itself.
+        return format!("\"$(printf '{}')\"", text.bytes().map(for_printf).collect::<String>());
+    }
+    shell_quoted(text)
+}
+
+/// Returns a text in single quotes, within which a shell expands nothing.
+pub fn shell_quoted(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+fn for_printf(byte: u8) -> String {
+    if byte.is_ascii_alphanumeric() { char::from(byte).to_string() } else { format!("\\{byte:03o}") }
+}
+
+/// A command of the program `registrar`. It is quoted when it is printed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Command {
+    name: &'static str,
+    arguments: Vec<String>,
+    flags: Vec<String>,
+}
+
+impl Command {
+    /// Takes a name such as `config`, and the positional arguments.
+    pub fn new(name: &'static str, arguments: &[&str]) -> Self {
+        Self { name, arguments: arguments.iter().map(ToString::to_string).collect(), flags: Vec::new() }
+    }
+
+    /// Adds a flag with its value.
+    #[must_use]
+    pub fn flag(self, name: &str, value: &str) -> Self {
+        if value.starts_with('-') { self.flags([format!("{name}={value}")]) } else { self.flags([name, value]) }
+    }
+
+    /// Adds flags word by word.
+    #[must_use]
+    pub fn flags(mut self, words: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        self.flags.extend(words.into_iter().map(Into::into));
+        self
+    }
+}
+
+impl fmt::Display for Command {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let words = if self.arguments.iter().any(|word| word.starts_with('-') && word != "-") {
+            [&self.flags[..], &["--".to_owned()], &self.arguments].concat()
+        } else {
+            [&self.arguments[..], &self.flags].concat()
+        };
+        write!(f, "registrar {}", self.name)?;
+        words.iter().try_for_each(|word| write!(f, " {}", shell_word(word)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shell_reads_each_word_back() {
+        for word in ["plain", "", "it's $HOME", "a$(echo b)`echo c`", "*", "~", "-a\tb\n%s\\ä'"] {
+            let script = format!("printf %s {}", shell_word(word));
+            let printed = std::process::Command::new("sh").args(["-c", &script]).output().unwrap();
+            assert_eq!(printed.stdout, word.as_bytes());
+        }
+    }
+
+    #[test]
+    fn a_name_with_a_dash_is_not_taken_for_a_flag() {
+        let command = Command::new("config", &["-a"]).flag("--level", "FULL").flag("--profile", "-b");
+        assert_eq!(command.to_string(), "registrar config --level FULL --profile=-b -- -a");
+    }
+}
