@@ -25,6 +25,24 @@ impl Reporter for Terminal {
         note(&format!("warning: {line}"));
     }
 
+    fn given_flags(&self, names: &[&str]) -> Vec<String> {
+        let mut words =
+            std::env::args_os().map(|word| word.to_string_lossy().into_owned()).take_while(|word| word != "--");
+        let mut given = Vec::new();
+        while let Some(word) = words.next() {
+            let has_value_of = |name: &&str| {
+                word.strip_prefix(name).is_some_and(|rest| rest.starts_with('=') || !name.starts_with("--"))
+            };
+            if names.contains(&word.as_str()) {
+                given.push(word);
+                given.extend(words.next());
+            } else if names.iter().any(has_value_of) {
+                given.push(word);
+            }
+        }
+        given
+    }
+
     fn progress(&self, label: &'static str, steps: usize) -> Box<dyn Fn()> {
         let style = ProgressStyle::with_template(BAR).unwrap_or_else(|_| ProgressStyle::default_bar());
         let bar =

@@ -38,6 +38,11 @@ def compared(run, folder, ending, old, new, *words):
     return checked(run, f"new.{ending}", "--against", f"old.{ending}", *words)[0]
 
 
+def confirmed_renames(report):
+    """Returns the flags with which a user confirms the renames that a report has guessed."""
+    return [f"--rename={names}" for names in re.findall(r"--rename (\S+)", report.get("fix", {}).get("loses") or "")]
+
+
 def test_independent_libraries_confirm_the_examples_of_avro_and_json(shared):
     command = [sys.executable, Path(__file__).with_name("breaking_examples.py"), "--every", "1" if LONG else "8", shared / "vectors"]
     done = subprocess.run(command, env={"REGISTRAR": os.path.abspath(binary())}, capture_output=True, text=True, check=False)
@@ -105,12 +110,15 @@ def test_each_column_of_an_envelope_is_one_finding(registrar, tmp_path):
     ({"id": "int"}, {"number": "long"}, [["id"]]), ({"user_id": "int"}, {"userId": "string"}, None),
     ({"created": "long", "updated": "long"}, {"updatedAt": "long", "created_at": "long"}, [["updated"], ["created"]]),
     ({"name": "string"}, {"country": "string", "full_name": "string"}, [None, ["name"]]),
-    ({"name": "string"}, {"first_name": "string", "last_name": "string"}, None), ({"a": "int", "b": "int"}, {"x": "int", "y": "int"}, None),
-    ({"addr": record(field("zip", "int"), name="A")}, {"address": record(field("code", "int"), name="B")}, None),
+    ({"name": "string"}, {"first_name": "string", "last_name": "string"}, [["name"], None]),
+    ({"a": "int", "b": "int"}, {"x": "int", "y": "int"}, [["a"], ["b"]]),
+    ({"addr": record(field("zip", "int"), name="A")}, {"address": record(field("code", "int"), name="B")}, [["addr"]]),
     ({"a": DECIMAL | {"scale": 2}}, {"b": DECIMAL | {"scale": 3}}, None)])
-def test_a_rename_is_fixed_only_if_that_keeps_its_values(registrar, tmp_path, old, new, aliases):
+def test_a_rename_is_fixed_only_if_it_is_confirmed_and_keeps_its_values(registrar, tmp_path, old, new, aliases):
     old, new = (record(*map(field, fields, fields.values())) for fields in (old, new))
-    compared(registrar, tmp_path, "avsc", old, new, "--fix")
+    report = compared(registrar, tmp_path, "avsc", old, new, "--fix")
+    assert json.loads((tmp_path / "new.avsc").read_text()) == new
+    compared(registrar, tmp_path, "avsc", old, new, "--fix", *confirmed_renames(report))
     fixed = json.loads((tmp_path / "new.avsc").read_text())
     assert [one.get("aliases") for one in fixed["fields"]] == aliases if aliases else fixed == new
 
@@ -118,7 +126,8 @@ def test_a_rename_is_fixed_only_if_that_keeps_its_values(registrar, tmp_path, ol
 @pytest.mark.parametrize(("names", "aliases"), [(["OrderDeleted", "OrderCreated"], [["shop.Deleted"], ["shop.Created"]]), ("AB", [None, None])])
 def test_types_of_one_shape_get_aliases_only_by_their_names(registrar, tmp_path, names, aliases):
     old, new = ([record(field("id", "int"), name=name) for name in each] for each in (["Created", "Deleted"], names))
-    compared(registrar, tmp_path, "avsc", record(field("e", old)), record(field("e", new)), "--fix")
+    renames = ["--rename=Created=OrderCreated", "--rename=Deleted=OrderDeleted"]
+    compared(registrar, tmp_path, "avsc", record(field("e", old)), record(field("e", new)), "--fix", *renames)
     assert [one.get("aliases") for one in json.loads((tmp_path / "new.avsc").read_text())["fields"][0]["type"]] == aliases
 
 
@@ -159,7 +168,7 @@ PROTO = 'syntax = "proto3";\nmessage M {\n    int32 a = 1; // first\n%s}\n'
     ("avsc", '{"type": "enum", "name": "E", "symbols": ["A", "B"]}', '{"type": "enum", "name": "E", "symbols": ["A"]}', None),
 ])
 def test_a_fix_keeps_the_other_bytes_and_is_not_applied_if_it_loses_values(registrar, tmp_path, ending, old, new, fixed):
-    report = compared(registrar, tmp_path, ending, old.encode(), new.encode(), "--fix")
+    report = compared(registrar, tmp_path, ending, old.encode(), new.encode(), "--fix", "--rename=a=b")
     assert (tmp_path / f"new.{ending}").read_bytes() == (fixed or new).encode()
     assert report["verdict"] == "compatible" if fixed else report["fix"]["loses"] and report["steps"]
 
@@ -192,7 +201,7 @@ def test_a_cause_in_an_import_is_printed_once(online, shared, tmp_path):
     common.write_text(common.read_text().replace("bool bool_value = 2;", ""))
     for words in (["push", "s"], ["check", "s", "--against", shared / "real/opentelemetry"]):
         text = said(online(*words), 3)
-        assert text.count("AnyValue.bool_value") == 1 and "trace.proto" in re.findall("It also reaches .*", text)[0], text
+        assert text.count("AnyValue.bool_value (number 2) is removed") == 1 and "trace.proto" in re.findall("It also reaches .*", text)[0], text
         assert len(text.splitlines()) < 30
     reports = checked(online, "s", "--against", shared / "real/opentelemetry")
     assert len(reports) == 11 and {tmp_path / one["file"] for report in reports for one in report["findings"]} == {common}
@@ -275,10 +284,11 @@ def test_common_edits_of_real_files(online, shared, tmp_path, ending, how, has_f
         report = compared(online, tmp_path, ending, file.read_text(), text)
         found = report["findings"] or report["warnings"]
         assert {(one["name"].endswith(name), one["line"]) for one in found} == {(True, line)}, (file, name, found)
-        assert has_fix == ("fix" in report and not report["fix"]["loses"]), (file, report)
+        renames = confirmed_renames(report)
+        assert has_fix == bool(renames or "fix" in report and not report["fix"]["loses"]), (file, report)
         if has_fix:
             said(online("register", f"s{count}", f"old.{ending}"))
-            said(online("check", f"new.{ending}", "--subject", f"s{count}", "--fix"))
+            said(online("check", f"new.{ending}", "--subject", f"s{count}", "--fix", *renames))
             assert (tmp_path / f"new.{ending}").read_text() == report["fix"]["schema"] != text
             said(online("register", f"s{count}", f"new.{ending}"))
     assert count >= 4

@@ -83,7 +83,8 @@ for copying in ("-server", "-changes"):
 MAY_USE["registrar-serializers"] = {"registrar-api", "registrar-client", "registrar-codecs", "registrar-formats", "registrar-model", "registrar-net"}
 MAY_USE["registrar"].add("registrar-serializers")
 MAY_USE["registrar-explain"] = {"registrar-api", "registrar-client", "registrar-codecs", "registrar-formats", "registrar-model"}
-MAY_USE["registrar-explain"].add("registrar-access")
+for advising in ("-explain", "-sources"):
+    MAY_USE["registrar" + advising].add("registrar-access")
 for quoting in ("-content-rules", "-explain", "-formats"):
     MAY_USE["registrar" + quoting].add("registrar-text")
 for explaining in ("", "-pages", "-sources"):

@@ -9,11 +9,14 @@ use crate::review::history::HistoryFlags;
 use crate::review::report::ReportFlags;
 use crate::sources::SchemaSource;
 use clap::Args;
+use registrar_client::Silent;
+use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
 use registrar_sources::push::{GivenReference, Submission};
-use registrar_sources::review::{CheckRules, History, SchemaReport, SubjectCheck};
+use registrar_sources::review::{FixError, Review, SchemaReport, SubjectCheck, Verdict};
 
 const MAX_FIX_ROUNDS: usize = 20;
+const MAX_REASON_CHARS: usize = 600;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&[
@@ -31,9 +34,12 @@ pub(crate) struct Check {
     /// Check only that the schemas are valid
     #[arg(long, conflicts_with_all = ["earlier", "level", "lenient"])]
     validate: bool,
-    /// Edit the files where a proven fix loses no values, and check them again
+    /// Edit the files where a proven fix changes no old value, and check them again
     #[arg(long, conflicts_with = "validate")]
     fix: bool,
+    /// Let --fix give the Avro field or type NEW the alias OLD; may be repeated. For a file that has moved, see --renamed
+    #[arg(long, value_name = "OLD=NEW", conflicts_with = "validate", value_parser = parse_rename)]
+    rename: Vec<Rename>,
     #[command(flatten)]
     report: ReportFlags,
     #[command(flatten)]
@@ -47,75 +53,102 @@ impl Check {
                 Exit::Usage.because("name the earlier versions with --against, --git or --subject, or give --validate")
             );
         }
-        if self.fix {
-            self.history.check_editable()?;
-        }
-        let mut reports = self.reports().await?;
+        let review = Review {
+            level: self.level,
+            policy: self.lenient.then_some(Policy::Lenient),
+            renames: self.rename.clone(),
+            ..Review::new(self.report.reporter())
+        };
+        let is_written = !self.fix || self.fix_files(&review).await?;
+        let mut reports = self.reports(&review).await?;
+        SchemaReport::merge_causes(&mut reports);
+        let verdict = self.report.conclude(&reports, self.history.sources.server.output);
+        if is_written { verdict } else { Err("a fix could not be written".into()) }
+    }
+
+    /// Names each file that is fixed or left. Returns whether all fixes could be written.
+    async fn fix_files(&self, review: &Review) -> Result<bool, Failure> {
+        self.history.check_editable()?;
+        // Only the report after the edits is printed.
+        let review =
+            Review { renames: review.renames.clone(), examples: ExampleSearch::none(), reporter: &Silent, ..*review };
+        let mut unused = self.rename.clone();
+        let mut left = Vec::new();
         // The fix of a file can be proven only after those of its imports.
         for _ in 0..MAX_FIX_ROUNDS {
-            if !self.fix || !apply_fixes(&reports)? {
+            left.clear();
+            let mut has_edited = false;
+            for report in self.reports(&review).await? {
+                match report.apply_fix() {
+                    Ok(Some(fix)) => {
+                        note(&format!("fixed {}", report.source));
+                        fix.shown.lines().for_each(|line| note(&format!("  {}", line.replace('\t', "    "))));
+                        unused.retain(|rename| !fix.renames.contains(rename));
+                        has_edited = true;
+                    }
+                    Ok(None) => {}
+                    Err(why) => left.push((report.source, why)),
+                }
+            }
+            if !has_edited {
                 break;
             }
-            reports = self.reports().await?;
         }
-        SchemaReport::merge_causes(&mut reports);
-        self.report.conclude(&reports, self.history.sources.server.output)
+        for (source, why) in &left {
+            note(&format!("{source} is not fixed: {}", registrar_text::shorten(&why.to_string(), MAX_REASON_CHARS)));
+        }
+        for rename in unused {
+            note(&format!(
+                "warning: --rename {rename} has made no alias; it needs a removed and a new Avro name, and an edit that passes"
+            ));
+        }
+        Ok(!left.iter().any(|(_, why)| matches!(why, FixError::Io(_) | FixError::Changed | FixError::Encoding)))
     }
 
-    async fn reports(&self) -> Result<Vec<SchemaReport>, Failure> {
-        Ok(if let Some(subject) = &self.history.subject {
-            vec![self.against_subject(&subject.to_string()).await?]
-        } else {
-            let (histories, unchecked) = self.history.compare(self.level, false, self.report.reporter()).await?;
-            let refused = self.history.refusals(&histories, self.report.reporter())?;
-            let mut judged = histories.iter().map(|history| self.judge(history)).collect::<Result<Vec<_>, _>>()?;
-            judged.retain(|one| !one.findings.is_empty() || refused.iter().all(|other| other.source != one.source));
-            judged.into_iter().chain(refused).chain(unchecked).collect()
-        })
+    async fn reports(&self, review: &Review) -> Result<Vec<SchemaReport>, Failure> {
+        if let Some(subject) = &self.history.subject {
+            return Ok(vec![self.against_subject(&subject.to_string(), review).await?]);
+        }
+        let (histories, unchecked) = self.history.compare(self.level, false, review.reporter).await?;
+        let refused = self.history.refusals(&histories, review.reporter)?;
+        let mut reports = Vec::new();
+        for history in &histories {
+            let mut report = review.judge(history)?;
+            if report.findings.is_empty() && refused.iter().any(|other| other.source == report.source) {
+                continue;
+            }
+            if report.findings.is_empty() && self.validate {
+                report.verdict = Verdict::Valid;
+            }
+            reports.push(report);
+        }
+        Ok(reports.into_iter().chain(refused).chain(unchecked).collect())
     }
 
-    fn judge(&self, history: &History) -> Result<SchemaReport, Failure> {
-        let policy = if self.lenient { Policy::Lenient } else { history.settings.policy.unwrap_or(Policy::Strict) };
-        let rules =
-            CheckRules { level: history.level.unwrap_or(Level::Backward), policy, reporter: self.report.reporter() };
-        let report =
-            history.settings.excuse(rules.judge(history)?, history.earlier.back(), &history.new, rules.reporter);
-        Ok(if self.validate && report.findings.is_empty() {
-            SchemaReport { verdict: "valid", ..report }
-        } else {
-            report
-        })
-    }
-
-    async fn against_subject(&self, subject: &str) -> Result<SchemaReport, Failure> {
+    async fn against_subject(&self, subject: &str, review: &Review) -> Result<SchemaReport, Failure> {
         let HistoryFlags { sources, references, .. } = &self.history;
-        let (source, client, reporter) =
-            (self.history.only_source()?, sources.server.open().await?.uncounted(), self.report.reporter());
-        let policy = self.lenient.then_some(Policy::Lenient);
+        let source = self.history.only_source()?;
+        let client = sources.server.open().await?.uncounted();
         let search = sources.search(source.path(), &[])?;
         let subject = &search.project.in_context(subject);
-        let check = SubjectCheck { level: self.level, policy, ..SubjectCheck::new(&client, subject, reporter) };
         let SchemaSource::Path(path) = source else {
             let new = GivenReference::link(&client, subject, references, sources.load_one(source).await?).await?;
             let body = (source.path().is_some() && references.is_empty()).then(|| new.request_alone()).flatten();
-            let report = check.judge(&new, body).await?;
+            let report = SubjectCheck::new(&client, subject, review).judge(&new, body).await?;
             return Ok(SchemaReport { affected: affected_by(&client, subject, &new).await, ..report });
         };
-        let submission = Submission::new(&client, &search, (subject, path), references, reporter).await?;
-        let (new, report) = (submission.linked().await?, submission.check(check).await?);
+        let submission = Submission::new(&client, &search, (subject, path), references, review.reporter).await?;
+        let (new, report) = (submission.linked().await?, submission.check(review).await?);
         Ok(SchemaReport { affected: affected_by(&client, subject, &new).await, ..report })
     }
 }
 
-/// Returns whether a file was edited.
-fn apply_fixes(reports: &[SchemaReport]) -> Result<bool, Failure> {
-    let mut has_edited = false;
-    for report in reports {
-        if let Some(diff) = report.apply_fix()? {
-            note(&format!("fixed {}", report.source));
-            diff.lines().for_each(|line| note(&format!("  {}", line.replace('\t', "    "))));
-            has_edited = true;
+fn parse_rename(text: &str) -> Result<Rename, &'static str> {
+    match text.split_once('=') {
+        Some(_) if text.contains('/') => Err("these are names of fields or types; --renamed takes files"),
+        Some((old, new)) if !old.is_empty() && !new.is_empty() => {
+            Ok(Rename { old: old.to_owned(), new: new.to_owned() })
         }
+        _ => Err("not OLD=NEW"),
     }
-    Ok(has_edited)
 }

@@ -5,6 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::messages::catalog::Catalog;
 use crate::messages::decoder::{Decoder, RecordFlags};
+use crate::messages::diagnosis::Origin;
 use crate::messages::glue::read_id_table;
 use crate::messages::progress::{MessageFlags, in_one_loop};
 use crate::messages::records::{self, WrittenAs};
@@ -60,6 +61,7 @@ impl Decode {
             is_indented: matches!(output, Output::Table) && std::io::stdout().is_terminal(),
             progress: self.messages.progress(),
             out: Printer::default(),
+            origin: Origin { file: String::new(), format: WrittenAs::Raw },
             unknown_fields: 0,
             warned: std::collections::BTreeSet::new(),
         };

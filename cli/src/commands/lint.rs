@@ -9,7 +9,7 @@ use clap::builder::PossibleValuesParser;
 use registrar_client::Reporter;
 use registrar_formats::review::{LintRule, lint, resolved_outline};
 use registrar_sources::LinkedSchema;
-use registrar_sources::review::{Finding, History, SchemaReport};
+use registrar_sources::review::{Finding, History, SchemaReport, Verdict};
 use std::collections::HashSet;
 use strum::VariantNames;
 
@@ -44,13 +44,16 @@ impl Lint {
         History { new, mut earlier, is_unchanged, settings, .. }: History,
     ) -> Result<SchemaReport, Failure> {
         if is_unchanged {
-            return Ok(SchemaReport { source: new.own.label.clone(), verdict: "clean", ..SchemaReport::default() });
+            return Ok(SchemaReport {
+                source: new.own.label.clone(),
+                verdict: Verdict::Clean,
+                ..SchemaReport::default()
+            });
         }
-        let outlined =
-            match new.validated().and_then(|schema| resolved_outline(&schema).map_err(|error| error.to_string())) {
-                Ok(outlined) => outlined,
-                Err(error) => return Ok(SchemaReport::invalid(&new.own, &error)),
-            };
+        let outlined = match new.validated().and_then(|schema| Ok(resolved_outline(&schema)?)) {
+            Ok(outlined) => outlined,
+            Err(error) => return Ok(SchemaReport::invalid(&new.own, &error)),
+        };
         if let Some(why) = why_rust_fails(&new.parsed()?) {
             self.report.reporter().warn(&format!("{}: consumers in Rust will fail, because {why}", new.own.label));
         }
@@ -59,10 +62,13 @@ impl Lint {
         let outline = |one: &LinkedSchema| resolved_outline(&one.parsed()?).map_err(|error| one.invalid(&error));
         let outlines = earlier.iter().map(outline).collect::<Result<Vec<_>, _>>()?;
         let mut lints = lint(&outlines, &outlined);
+        lints.extend(new.ineffective_attributes());
         if self.history.uses_git()
             && let Some((base, before)) = outlines.split_last()
         {
-            let known: HashSet<_> = lint(before, base).into_iter().map(|one| (one.path, one.message)).collect();
+            let in_text = earlier.back().into_iter().flat_map(LinkedSchema::ineffective_attributes);
+            let known: HashSet<_> =
+                lint(before, base).into_iter().chain(in_text).map(|one| (one.path, one.message)).collect();
             lints.retain(|one| !known.contains(&(one.path.clone(), one.message.clone())));
         }
         let is_accepted = settings.acceptance(earlier.back(), &new).is_some();
@@ -76,9 +82,9 @@ impl Lint {
             ..Finding::default()
         });
         let findings: Vec<_> = findings.filter(|one| !self.allow.iter().any(|rule| rule == one.kind)).collect();
-        let verdict = if findings.is_empty() { "clean" } else { "flawed" };
+        let verdict = if findings.is_empty() { Verdict::Clean } else { Verdict::Flawed };
         Ok(SchemaReport { source: new.own.label.clone(), verdict, findings, ..SchemaReport::default() }
-            .located_in(&new.own))
+            .located_in(&new))
     }
 }
 

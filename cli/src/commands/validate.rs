@@ -11,7 +11,7 @@ use crate::views::to_json;
 use clap::Args;
 use registrar_client::calls::rules;
 use registrar_sources::registered::cause_first;
-use registrar_sources::review::Style;
+use registrar_sources::review::{Style, Verdict};
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar validate orders-value order.avsc"]))]
@@ -37,7 +37,7 @@ impl Validate {
         } else {
             None
         };
-        let report = report.filter(|report| report.verdict == "incompatible");
+        let report = report.filter(|report| report.verdict == Verdict::Incompatible);
         // A refusal for the mode or the name has only a message.
         let errors = result.errors.iter().chain(result.message.as_ref().filter(|_| result.errors.is_empty()));
         let errors = errors.filter(|error| !error.starts_with(if report.is_some() { "{" } else { "{oldSchema:" }));

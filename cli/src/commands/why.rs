@@ -6,12 +6,13 @@ use crate::help::online;
 use crate::output::{date_time, lines, note};
 use crate::review::hints;
 use crate::sources::SubjectName;
+use crate::terminal::Terminal;
 use clap::Args;
 use registrar_api::RefusedRequest;
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::missing::{Lookup, refused_imports};
 use registrar_model::Subject;
-use registrar_sources::review::{SchemaReport, Style};
+use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck};
 use serde_json::json;
 
 #[derive(Debug, Args)]
@@ -37,11 +38,12 @@ impl Why {
             return super::get::show_text(self.server.output, &json!(schema), &schema.schema);
         }
         let (mut entries, mut text) = (Vec::new(), Vec::new());
+        let review = Review::new(&Terminal::Normal);
         for refused in &found.refusals {
             let RefusedRequest { id, operation, principal, error_code, count, .. } = refused;
             let time = date_time(refused.ts).unwrap_or_default();
             text.push(format!("{id}: {operation} by {principal}, error {error_code}, count {count}, last at {time}"));
-            let (causes, report) = explained(&client, &subject, refused).await;
+            let (causes, report) = explained(&client, &subject, refused, &review).await;
             text.extend(causes.iter().map(|line| format!("  {line}")));
             let mut entry = json!(refused);
             entry["causes"] = causes.into();
@@ -52,7 +54,8 @@ impl Why {
             format!("no refusal is known for {subject}; give the name as the client has sent it, such as TOPIC-value")
         }));
         self.server.output.show(&entries.into(), &lines(text))?;
-        for line in hints::or_noted("the imports", refused_imports(&client.typed(), &Subject::parse(&subject)).await) {
+        let imports = refused_imports(&client.typed(), &Subject::parse(&subject)).await;
+        for line in hints::advice_lines(&client, "the imports", imports).await {
             note(&line);
         }
         if !found.stored {
@@ -68,18 +71,24 @@ async fn explained(
     client: &RegistryClient,
     subject: &str,
     refused: &RefusedRequest,
+    review: &Review,
 ) -> (Vec<String>, Option<SchemaReport>) {
     let Some(lookup) = Lookup::of(&Subject::parse(subject), refused) else {
         return (vec![refused.message.clone(), "Its schema is not kept.".to_owned()], None);
     };
     if refused.is_miss() {
-        return (hints::or_noted("a cause", lookup.explain(&client.typed()).await), None);
+        return (hints::advice_lines(client, "a cause", lookup.explain(&client.typed()).await).await, None);
     }
-    let report = hints::judged(
-        client,
-        subject,
-        hints::linked(client, subject, lookup.schema, "its schema, judged now".to_owned()).await,
-    )
-    .await;
-    (report.as_ref().map_or_else(|| vec![refused.message.clone()], |report| report.lines(Style::Plain)), report)
+    let mistake = hints::or_noted("a cause", lookup.usual_mistake(&client.typed()).await);
+    let report = async {
+        let schema = hints::linked(client, subject, lookup.schema, "its schema, judged now".to_owned()).await?;
+        SubjectCheck::new(client, subject, review).judge(&schema, None).await.map(Some)
+    };
+    let report = hints::or_noted("the causes", report.await);
+    let lines = match (mistake, &report) {
+        (Some(mistake), _) => mistake.lines(),
+        (None, Some(report)) => report.lines(Style::Plain),
+        (None, None) => vec![refused.message.clone()],
+    };
+    (lines, report)
 }

@@ -61,7 +61,8 @@ impl Submission {
                 if error.is_not_found()
                     && let Some(lookup) = hints::or_noted("the cause", schema.as_lookup(self.normalize).await)
                 {
-                    for line in hints::or_noted("the cause", lookup.explain(&client.uncounted().typed()).await) {
+                    let client = client.uncounted();
+                    for line in hints::advice_lines(&client, "the cause", lookup.explain(&client.typed()).await).await {
                         note(&line);
                     }
                 }

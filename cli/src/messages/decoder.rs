@@ -1,6 +1,7 @@
 //! From the bytes of one record to its line of output.
 
 use super::catalog::{Catalog, Named};
+use super::diagnosis::{Origin, REPLACED, WIDENED, because, narrowed};
 use super::glue;
 use super::progress::Progress;
 use super::schemas::FetchedSchema;
@@ -9,7 +10,7 @@ use super::window::Printer;
 use crate::failure::{Exit, Failure};
 use crate::output::Output;
 use clap::{Args, ValueEnum};
-use registrar_codecs::{Extent, Frame, JsonOptions, SchemaId, SchemaKey, hex};
+use registrar_codecs::{Extent, Frame, JsonOptions, SchemaId, SchemaKey, has_replaced_bytes, hex};
 use registrar_formats::json_text::indented;
 use serde_json::Value;
 use std::borrow::Cow;
@@ -147,6 +148,7 @@ pub(crate) struct Decoder<'a> {
     pub(crate) is_indented: bool,
     pub(crate) progress: Progress,
     pub(crate) out: Printer,
+    pub(crate) origin: Origin,
     pub(crate) unknown_fields: usize,
     /// The warnings that are printed already.
     pub(crate) warned: std::collections::BTreeSet<String>,
@@ -188,7 +190,7 @@ impl<'a> Decoder<'a> {
     /// Returns how far the message at the start of `bytes` reaches; `None` if more bytes are needed.
     pub(crate) fn extent(&mut self, bytes: &[u8], is_all: bool) -> Result<Option<Extent>, Failure> {
         let Some(opened) = self.open(bytes, None, false)? else {
-            return if is_all { Err(too_short(bytes)) } else { Ok(None) };
+            return if is_all { Err(self.too_short(bytes)) } else { Ok(None) };
         };
         if let Content::Glue(glue::Opened { rest: Some(rest), .. }) = opened.content {
             return Ok(Some(Extent::Ends { rest }));
@@ -210,7 +212,7 @@ impl<'a> Decoder<'a> {
         'a: 'm,
     {
         let (flags, chosen) = (self.flags, self.catalog.flags);
-        let header = header.or(flags.header.as_deref().filter(|_| !is_key));
+        let header = if is_key { header } else { header.or(flags.header.as_deref()) };
         let (named, content) = if flags.bare && !is_key {
             (Named::Value(chosen.key(None)), Content::Frame(Frame::bare(bytes, flags.message_type.as_deref())))
         } else if header.is_none() && bytes.first() == Some(&glue::MAGIC) {
@@ -221,13 +223,13 @@ impl<'a> Decoder<'a> {
         } else {
             let (key, frame) = match Frame::read(bytes, header) {
                 Err(error) if error.is_cut_off() && header.is_none() => return Ok(None),
-                read => read.map_err(|error| guessed(unfit(error), header.map_or(bytes, |_| &[])))?,
+                read => read.map_err(|error| self.origin.guessed(unfit(error), header.map_or(bytes, |_| &[])))?,
             };
             (if is_key { Named::Key(key) } else { Named::Value(chosen.key(Some(key))) }, Content::Frame(frame))
         };
         let has_id = header.is_none() && bytes.first() == Some(&0) && !chosen.is_chosen();
         let schema = self.catalog.get(named).map_err(|failure| {
-            if has_id && failure.exit == Exit::NotFound { guessed(failure, bytes) } else { failure }
+            if has_id && failure.exit == Exit::NotFound { self.origin.guessed(failure, bytes) } else { failure }
         })?;
         Ok(Some(Opened { schema, content }))
     }
@@ -255,20 +257,50 @@ impl<'a> Decoder<'a> {
         Ok(())
     }
 
+    fn too_short(&self, bytes: &[u8]) -> Failure {
+        if bytes.first() == Some(&glue::MAGIC) {
+            return unfit("the frame of AWS Glue is cut off");
+        }
+        self.origin.guessed(unfit("the message is too short to name a schema"), bytes)
+    }
+
+    /// Names a conversion to text that has damaged a message.
+    pub(crate) fn damaged(&mut self, failure: Failure, bytes: &[u8]) -> Failure {
+        let has_its_schema = self.flags.lack_prefix() || matches!(bytes, [0 | 1, ..]);
+        if !has_its_schema || !matches!(failure.exit, Exit::Finding | Exit::NotFound) {
+            return failure;
+        }
+        if has_replaced_bytes(bytes) {
+            return because(&failure, REPLACED);
+        }
+        let is_whole =
+            |bytes: Vec<u8>| matches!(self.extent(&bytes, true), Ok(Some(Extent::Open | Extent::Ends { rest: 0 | 1 })));
+        if narrowed(bytes).is_some_and(is_whole) { because(&failure, WIDENED) } else { failure }
+    }
+
     fn put(&mut self, text: &str) {
         self.out.0.extend_from_slice(text.as_bytes());
     }
 
     /// Refuses a part in which a tool has replaced bytes. A U+FFFD is a character of its own only if it is printed as one.
     fn checked(&mut self, part: Part<'_>, print: impl FnOnce(&mut Self) -> Result<(), Failure>) -> Result<(), Failure> {
-        if part.loss == Loss::None {
-            return print(self);
+        let bytes = part.bytes.unwrap_or_default();
+        if part.loss == Loss::None && !has_replaced_bytes(bytes) {
+            return print(self).map_err(|failure| self.damaged(failure, bytes));
         }
         let count = |bytes: &[u8]| bytes.windows(3).filter(|three| *three == REPLACEMENT.as_bytes()).count();
         let (start, given) =
             (self.out.0.len(), [part.bytes, part.header].into_iter().flatten().map(count).sum::<usize>());
         if given == 0 {
             return print(self);
+        }
+        if part.loss == Loss::None {
+            print(self).map_err(|failure| self.damaged(failure, bytes))?;
+            // A field of bytes may hold that character too, so this is no proof.
+            if count(&self.out.0[start..]) < given && self.warned.insert(REPLACED.to_owned()) {
+                crate::output::note(&format!("warning: a value may be wrong: {REPLACED}"));
+            }
+            return Ok(());
         }
         if part.loss == Loss::Possible && print(self).is_ok() && count(&self.out.0[start..]) == given {
             return Ok(());
@@ -289,7 +321,7 @@ impl<'a> Decoder<'a> {
             let text = match decoder.flags.key_format {
                 KeyFormat::Auto if names_schema => {
                     let opened =
-                        decoder.open(bytes, key.header, true).map_err(hint)?.ok_or_else(|| too_short(bytes))?;
+                        decoder.open(bytes, key.header, true).map_err(hint)?.ok_or_else(|| decoder.too_short(bytes))?;
                     return decoder.content(&opened, None).map(drop).map_err(hint);
                 }
                 KeyFormat::Hex => Cow::Owned(hex::print(bytes)),
@@ -308,7 +340,7 @@ impl<'a> Decoder<'a> {
         };
         let opened = match record.schema {
             Some(schema) => Opened { schema: Rc::clone(schema), content: Content::Frame(Frame::datum(bytes)) },
-            None => self.open(bytes, record.value.header, false)?.ok_or_else(|| too_short(bytes))?,
+            None => self.open(bytes, record.value.header, false)?.ok_or_else(|| self.too_short(bytes))?,
         };
         let reader = self.flags.reader.as_ref().map(|source| self.catalog.reader(source, opened.schema.schema_type));
         let (reader, start) = (reader.transpose()?, self.out.0.len());
@@ -350,21 +382,6 @@ impl<'a> Decoder<'a> {
         // A reader's schema leaves fields out on purpose.
         self.unknown_fields += if reader.is_none() { printed.unknown_fields } else { 0 };
         Ok(printed.message_type)
-    }
-}
-
-fn too_short(bytes: &[u8]) -> Failure {
-    if bytes.first() == Some(&glue::MAGIC) {
-        return unfit("the frame of AWS Glue is cut off");
-    }
-    guessed(unfit("the message is too short to name a schema"), bytes)
-}
-
-/// Adds what the bytes probably are to the failure to read them.
-pub(crate) fn guessed(failure: Failure, bytes: &[u8]) -> Failure {
-    match registrar_codecs::guess(bytes) {
-        Some(guess) => failure.exit.because(format!("{failure}; {guess}")),
-        None => failure,
     }
 }
 

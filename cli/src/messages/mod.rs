@@ -2,6 +2,7 @@
 
 pub(crate) mod catalog;
 pub(crate) mod decoder;
+pub(crate) mod diagnosis;
 pub(crate) mod glue;
 pub(crate) mod progress;
 pub(crate) mod records;

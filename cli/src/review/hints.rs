@@ -4,15 +4,29 @@ use crate::failure::{Exit, Failure};
 use crate::output::note;
 use crate::terminal::Terminal;
 use registrar_api::{ErrorCode, SchemaString};
-use registrar_client::{Error, ErrorKind, RegistryClient};
-use registrar_explain::{affected, missing};
+use registrar_client::{Error, ErrorKind, RegistryClient, Reporter};
+use registrar_explain::{Advice, REGISTRY_FLAGS, affected, for_caller, missing};
 use registrar_model::Subject;
-use registrar_sources::review::{SchemaReport, Style, SubjectCheck};
+use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck, Verdict};
 use registrar_sources::{LinkedSchema, registered};
 
 /// Returns nothing in place of a part that cannot be found out.
 pub(crate) fn or_noted<T: Default>(what: &str, found: Result<T, Error>) -> T {
     found.inspect_err(|why| note(&format!("{what} could not be found out: {why}"))).unwrap_or_default()
+}
+
+/// Returns the lines of advice whose commands are for this caller and this registry.
+pub(crate) async fn advice_lines(
+    client: &RegistryClient,
+    what: &str,
+    found: Result<Vec<Advice>, Error>,
+) -> Vec<String> {
+    let mut advice = or_noted(what, found);
+    or_noted(
+        "your permissions",
+        for_caller(&client.typed(), &Terminal::Normal.given_flags(&REGISTRY_FLAGS), &mut advice).await,
+    );
+    advice.iter().flat_map(Advice::lines).collect()
 }
 
 pub(crate) fn is_incompatible(error: &Error) -> bool {
@@ -23,7 +37,7 @@ pub(crate) fn is_incompatible(error: &Error) -> bool {
 pub(crate) async fn linked(
     client: &RegistryClient,
     subject: &str,
-    schema: SchemaString<'_>,
+    schema: SchemaString<'static>,
     label: String,
 ) -> Result<LinkedSchema, Error> {
     registered::linked(client, SchemaString { subject: Some(subject.to_owned().into()), ..schema }, label).await
@@ -35,13 +49,14 @@ pub(crate) async fn judged(
     subject: &str,
     schema: Result<LinkedSchema, Error>,
 ) -> Option<SchemaReport> {
-    let report = async { SubjectCheck::new(client, subject, &Terminal::Normal).judge(&schema?, None).await };
+    let review = Review::new(&Terminal::Normal);
+    let report = async { SubjectCheck::new(client, subject, &review).judge(&schema?, None).await };
     or_noted("the causes", report.await.map(Some))
 }
 
 /// Prints the causes of an incompatibility, and returns the failure without the registry's own list of them.
 pub(crate) fn refused(report: Option<&SchemaReport>, refusal: Failure) -> Failure {
-    let Some(report) = report.filter(|report| report.verdict == "incompatible") else { return refusal };
+    let Some(report) = report.filter(|report| report.verdict == Verdict::Incompatible) else { return refusal };
     for line in report.lines(Style::Plain) {
         note(&line);
     }

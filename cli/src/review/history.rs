@@ -24,7 +24,7 @@ pub(crate) struct HistoryFlags {
     /// Take the earlier versions from this revision and its history; main...HEAD is the merge base
     #[arg(long, value_name = "REVISION", group = "earlier")]
     git: Option<String>,
-    /// Compare the file NEW with the earlier file OLD; may be repeated
+    /// Compare the file NEW with the earlier file OLD; may be repeated. For a field or type, see check --rename
     #[arg(long, value_name = "OLD=NEW", requires = "git", value_parser = parse_rename)]
     renamed: Vec<(PathBuf, PathBuf)>,
     /// Take this file as new, however much it resembles a removed one; may be repeated

@@ -1,7 +1,7 @@
 //! Roles with patterns, and who has them.
 
 use crate::{Action, AuthMethod, Principal, Resource, Role};
-use registrar_model::NamePattern;
+use registrar_model::{NamePattern, Subject};
 use std::fmt;
 use std::str::FromStr;
 
@@ -20,6 +20,12 @@ impl Grant {
     /// The role for the whole registry.
     pub const fn everywhere(role: Role) -> Self {
         Self { role, contexts: NamePattern::ALL, subjects: NamePattern::ALL }
+    }
+
+    /// The least grant that permits an action on one subject.
+    pub fn needed_for(action: Action, subject: &Subject) -> Self {
+        let contexts = NamePattern::Exactly(subject.context().as_str().to_owned());
+        Self { role: action.role(), contexts, subjects: NamePattern::Exactly(subject.name().to_owned()) }
     }
 
     /// Whether it permits the action. What lies above its subjects can be read, and changed only if it covers all of that.

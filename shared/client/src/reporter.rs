@@ -8,6 +8,11 @@ pub trait Reporter: Sync {
     /// Takes a line about something that may be wrong.
     fn warn(&self, line: &str);
 
+    /// Returns those of the named flags that the user has given, with their values. A printed command repeats them.
+    fn given_flags(&self, _names: &[&str]) -> Vec<String> {
+        Vec::new()
+    }
+
     /// Begins a task of `steps` steps. The result is called after each step, and dropped at the end.
     fn progress(&self, _label: &'static str, _steps: usize) -> Box<dyn Fn()> {
         Box::new(|| ())

@@ -1,6 +1,7 @@
 //! A message that one schema writes and another reads wrongly or not at all.
 
 use crate::error::CodecError;
+use registrar_formats::Budget;
 use serde_json::Value;
 
 /// The result of [`Codec::counterexample`](crate::Codec::counterexample).
@@ -22,4 +23,10 @@ pub(crate) fn printed(decode: impl FnOnce(&mut Vec<u8>) -> Result<(), CodecError
     let mut out = Vec::new();
     decode(&mut out)?;
     serde_json::from_slice(&out).map_err(CodecError::new)
+}
+
+/// Pays for work that is done already. Returns whether the budget has covered it, and otherwise leaves nothing of the budget.
+pub(crate) fn pay(budget: &mut Budget, steps: usize) -> bool {
+    let left = usize::try_from(budget.left()).unwrap_or(usize::MAX);
+    budget.spend(steps.min(left)).is_ok() && steps <= left
 }

@@ -2,27 +2,92 @@
 
 use crate::binary::varint;
 use crate::hex;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use std::fmt;
+
+/// What a message without a plausible prefix probably is. It is printed as a clause that also says what to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Guess {
+    /// It has this id in the 8 bytes that Apicurio writes.
+    LongId(u32),
+    /// An integer of 4 or 8 bytes.
+    Number,
+    /// Avro's single-object form.
+    SingleObject,
+    /// An Avro container file.
+    Container,
+    /// A frame of AWS Glue.
+    Glue,
+    /// Protobuf without a prefix.
+    BareProtobuf,
+    /// Any other binary data, which may be Avro without a prefix.
+    BareAvro,
+    /// Bytes as a programming language prints them.
+    Printed,
+    /// A message in base64, alone or as a string within JSON.
+    Base64,
+    /// A message in hex.
+    Hex,
+    /// The output of `od`.
+    Dump,
+    /// JSON without a prefix.
+    Json,
+    /// Any other text.
+    Text,
+}
 
 /// Returns a clause that says what a message probably is, and what to do. `None` if it has a plausible prefix.
 pub fn guess(bytes: &[u8]) -> Option<String> {
-    const BARE: &str =
-        "decode it with the id of its schema (--bare --id N), and give the producer a registry's serializer";
-    Some(match bytes {
-        [0, 0, 0, 0, 0, a, b, c, d, ..] => {
-            let id = u32::from_be_bytes([*a, *b, *c, *d]);
-            format!("it probably has Apicurio's 8-byte id {id}; decode what follows its first 9 bytes (--bare --id N), and set apicurio.registry.as-confluent=true in the producer")
-        }
-        [0, _, _, _] | [0, 0, 0, 0, 0, _, _, _] => "it is probably a plain number, as keys often are; use IntegerDeserializer or LongDeserializer".to_owned(),
-        [] | [0 | 1, ..] => return None,
-        [0xc3, 1, ..] => "it is probably in Avro's single-object form, which names its schema by a fingerprint; decode what follows its first 10 bytes (--bare --id N)".to_owned(),
-        [b'O', b'b', b'j', 1, ..] => "it is probably an Avro container file; give the whole file to registrar decode".to_owned(),
-        [3, 0 | 5, ..] if bytes.len() >= 18 => "it is probably a frame of AWS Glue; registrar decode reads those, and a consumer needs Glue's deserializer".to_owned(),
-        _ => match str::from_utf8(bytes).ok().filter(|text| is_text(text)) {
-            Some(text) => of_text(text.trim()).to_owned(),
-            None if is_protobuf(bytes) => format!("it is probably Protobuf without a prefix; {BARE}"),
-            None => format!("it may be Avro without a prefix; {BARE}"),
-        },
-    })
+    Guess::of(bytes).map(|guess| guess.to_string())
+}
+
+/// Whether bytes may have been read as UTF-8 text and written again, which puts U+FFFD in place of all that is not UTF-8.
+pub fn has_replaced_bytes(bytes: &[u8]) -> bool {
+    bytes.contains(&0xef) && str::from_utf8(bytes).is_ok_and(|text| text.contains(char::REPLACEMENT_CHARACTER))
+}
+
+impl Guess {
+    /// Returns `None` if the message has a plausible prefix.
+    pub fn of(bytes: &[u8]) -> Option<Self> {
+        Some(match bytes {
+            [0, 0, 0, 0, 0, a, b, c, d, ..] => Self::LongId(u32::from_be_bytes([*a, *b, *c, *d])),
+            [0, _, _, _] | [0, 0, 0, 0, 0, _, _, _] => Self::Number,
+            [] | [0 | 1, ..] => return None,
+            [0xc3, 1, ..] => Self::SingleObject,
+            [b'O', b'b', b'j', 1, ..] => Self::Container,
+            [3, 0 | 5, ..] if bytes.len() >= 18 => Self::Glue,
+            _ => match str::from_utf8(bytes) {
+                Ok(text) if is_text(text) => of_text(text.trim()),
+                _ if is_protobuf(bytes) => Self::BareProtobuf,
+                _ => Self::BareAvro,
+            },
+        })
+    }
+}
+
+impl fmt::Display for Guess {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        const BARE: &str =
+            "give the producer a registry's serializer, and decode this message with the id of its schema";
+        const FLAGS: &str = "--bare --format raw --id N";
+        match self {
+Self::LongId(id) => write!(f, "it probably has Apicurio's 8-byte id {id}; decode what follows its first 9 bytes ({FLAGS}), and set apicurio.registry.as-confluent=true in the producer"),
+Self::Number => f.write_str("it is probably a plain number, as keys often are; use IntegerDeserializer or LongDeserializer"),
+Self::SingleObject => write!(f, "it is probably in Avro's single-object form, which names its schema by a fingerprint; decode what follows its first 10 bytes ({FLAGS})"),
+Self::Container => f.write_str("it is probably an Avro container file; give the whole file to registrar decode"),
+Self::Glue => f.write_str("it is probably a frame of AWS Glue; registrar decode reads those, and a consumer needs Glue's deserializer"),
+Self::BareProtobuf => write!(f, "it is probably Protobuf without a prefix; {BARE}"),
+Self::BareAvro => write!(f, "it may be Avro without a prefix; {BARE}"),
+Self::Printed => f.write_str("these are probably bytes that a program has printed, with escapes or as a list; write the bytes themselves, or their hex, as value.hex() does in Python"),
+Self::Base64 => f.write_str("it probably holds a message that was printed in base64; decode that text alone, as base64"),
+Self::Hex => f.write_str("it is probably hex, as od or xxd print it; decode it as hex (--format hex), or undo that with xxd -r"),
+Self::Dump => f.write_str("it is probably a dump of od or hexdump, with offsets; print the bytes with od -An -v -tx1 or xxd"),
+Self::Json => f.write_str("it is probably plain JSON; read it without a registry, as with JsonConverter, or give the producer a registry's serializer"),
+Self::Text => f.write_str("it is probably plain text, as a key that is a string is; use StringDeserializer or StringConverter for it"),
+}
+    }
 }
 
 fn is_text(text: &str) -> bool {
@@ -30,16 +95,34 @@ fn is_text(text: &str) -> bool {
         && text.chars().all(|letter| !letter.is_control() || letter.is_ascii_whitespace())
 }
 
-fn of_text(text: &str) -> &'static str {
-    if text.starts_with(['{', '[', '"']) {
-        "it is probably plain JSON; read it without a registry, as with JsonConverter, or give the producer a registry's serializer"
+fn of_text(text: &str) -> Guess {
+    if is_printed(text) {
+        Guess::Printed
+    } else if text.split(['"', '\'', ' ', '\t']).any(is_message_in_base64) {
+        Guess::Base64
+    } else if text.starts_with(['{', '[', '"']) {
+        Guess::Json
     } else if text.starts_with("0000000 ") {
-        "it is probably a dump of od or hexdump, with offsets; print the bytes with od -An -v -tx1 or xxd"
+        Guess::Dump
     } else if text.starts_with("00") && text.len() >= 10 && hex::parse_dump(text).is_ok() {
-        "it is probably hex, as od or xxd print it; decode it as hex (--format hex), or undo that with xxd -r"
+        Guess::Hex
     } else {
-        "it is probably plain text, as a key that is a string is; use StringDeserializer or StringConverter for it"
+        Guess::Text
     }
+}
+
+/// Knows the forms of Python, Java, Go, Node.js and C.
+fn is_printed(text: &str) -> bool {
+    const STARTS: [&str; 7] = ["b'", "b\"", "bytearray(", "[B@", "[0, 0, ", "[0,0,", "[0 0 "];
+    const PREFIXES: [&str; 6] = [r"\x00\x00", r"\\x00\\x00", r"\u0000\u0000", r"\000\000", r"\0\0", "<Buffer 0"];
+    STARTS.iter().any(|start| text.starts_with(start)) || PREFIXES.iter().any(|prefix| text.contains(prefix))
+}
+
+fn is_message_in_base64(word: &str) -> bool {
+    word.starts_with('A')
+        && STANDARD
+            .decode(word)
+            .is_ok_and(|bytes| matches!(bytes[..], [0, 0, _, _, _, ..]) || (bytes.len() > 16 && bytes[0] == 1))
 }
 
 /// Whether the bytes are a sequence of Protobuf's fields.

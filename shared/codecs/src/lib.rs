@@ -43,7 +43,7 @@ pub use codec::{Codec, Decoded, Printed};
 pub use counterexample::Counterexample;
 pub use error::CodecError;
 pub use frame::{Encoded, Extent, Frame, SchemaKey, after_tombstone};
-pub use guess::guess;
+pub use guess::{Guess, guess, has_replaced_bytes};
 pub use options::{AvroJson, JsonOptions, MapEntries};
 pub use registrar_formats::NamedText;
 pub use registrar_model::{Guid, SchemaId, SchemaType};

@@ -145,7 +145,7 @@ impl Parts<'_> {
                 };
                 Vec::from_iter(rule.apply(self.cel.insert(scope), budget)?)
             }
-            Check::Lint(chosen) => lint(chosen, history, &self.view(budget)?.outline, budget)?,
+            Check::Lint(chosen) => lint(chosen, history, &content.text, &self.view(budget)?.outline, budget)?,
         })
     }
 
@@ -170,7 +170,13 @@ impl Parts<'_> {
     }
 }
 
-fn lint(chosen: &[String], history: &History, new: &Outline, budget: &mut Budget) -> Result<Vec<Finding>, Undecided> {
+fn lint(
+    chosen: &[String],
+    history: &History,
+    text: &str,
+    new: &Outline,
+    budget: &mut Budget,
+) -> Result<Vec<Finding>, Undecided> {
     if let Some(gap) = &history.gap {
         return Err(gap.clone().into());
     }
@@ -187,5 +193,11 @@ fn lint(chosen: &[String], history: &History, new: &Outline, budget: &mut Budget
             _ => Finding::at(&path, format!("{} ({name})", shortened(&message))),
         })
     };
-    Ok(review::lint(&history.outlines, new).into_iter().filter_map(finding).collect())
+    let mut lints = review::lint(&history.outlines, new);
+    let ineffective: &str = review::LintRule::IneffectiveAttribute.into();
+    if new.schema_type == SchemaType::Avro && chosen.iter().any(|name| name == ineffective) {
+        budget.spend_reading(text.len())?;
+        lints.extend(review::ineffective_attributes(text, registrar_formats::MAX_DIFFERENCES));
+    }
+    Ok(lints.into_iter().filter_map(finding).collect())
 }

@@ -2,26 +2,45 @@
 
 use crate::tokens::{Token, tokens};
 use registrar_formats::SchemaType;
-use registrar_formats::review::Site;
+use std::borrow::Cow;
 use std::collections::HashMap;
 
-/// A `.proto` text, or Avro or JSON Schema as JSON.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Notation {
+    Json,
+    Idl,
+    Protobuf,
+}
+
+/// A text of Protobuf or Avro IDL, or Avro or JSON Schema as JSON.
 pub struct Declarations<'a> {
-    schema_type: SchemaType,
+    notation: Notation,
     /// The tokens of the text.
     pub tokens: Vec<Token<'a>>,
     /// The last token of the value that begins at each token.
     pub(crate) ends: Vec<usize>,
-    /// The opening brace of each type, by its name in an outline.
+    /// The bracket around each token.
+    parents: Vec<Option<usize>>,
+    /// The opening brace of each type, by its name in an outline. In IDL it is the name without the namespace.
     pub(crate) types: HashMap<String, usize>,
+    /// The values of JSON's objects.
+    members: HashMap<(usize, Cow<'a, str>), usize>,
+    fields: HashMap<(usize, Cow<'a, str>), usize>,
+}
+
+pub(crate) fn unescaped_step(step: &str) -> String {
+    step.replace("~1", "/").replace("~0", "~")
 }
 
 impl<'a> Declarations<'a> {
     /// Reads a text. In one of another syntax, nothing is found.
     pub fn new(schema_type: SchemaType, text: &'a str) -> Self {
         let tokens = tokens(text);
-        let (mut ends, mut open): (Vec<_>, _) = ((0..tokens.len()).collect(), Vec::new());
+        let mut ends: Vec<_> = (0..tokens.len()).collect();
+        let mut parents = Vec::new();
+        let mut open = Vec::new();
         for (at, token) in tokens.iter().enumerate() {
+            parents.push(open.last().copied());
             if token.is("{") || token.is("[") {
                 open.push(at);
             } else if (token.is("}") || token.is("]"))
@@ -30,47 +49,97 @@ impl<'a> Declarations<'a> {
                 ends[start] = at;
             }
         }
-        let mut found = Self { schema_type, tokens, ends, types: HashMap::new() };
-        found.types = found.find_types();
+        let notation = match schema_type {
+            SchemaType::Protobuf => Notation::Protobuf,
+            SchemaType::Avro if tokens.first().is_some_and(|first| !first.is("{") && !first.is("[")) => Notation::Idl,
+            SchemaType::Avro | SchemaType::Json => Notation::Json,
+        };
+        let (types, members, fields) = Default::default();
+        let mut found = Self { notation, tokens, ends, parents, types, members, fields };
+        found.members = (0..found.tokens.len())
+            .filter_map(|at| Some(((found.parents[at]?, found.tokens[found.key_of(at)?].unescaped()), at)))
+            .collect();
+        if schema_type != SchemaType::Json {
+            found.find_types();
+        }
         found
     }
 
-    fn find_types(&self) -> HashMap<String, usize> {
+    /// Returns the text of the token that stands so many places before another.
+    fn before(&self, at: usize, places: usize) -> &'a str {
+        at.checked_sub(places).map_or("", |before| self.tokens[before].text)
+    }
+
+    fn find_types(&mut self) {
         // The end of each open type, and what the names within it begin with.
-        let (mut scopes, mut types) = (Vec::<(usize, String)>::new(), HashMap::new());
-        for at in (0..self.tokens.len()).filter(|&at| self.tokens[at].is("{")) {
+        let mut scopes = Vec::<(usize, String)>::new();
+        for at in 0..self.tokens.len() {
             scopes.truncate(scopes.partition_point(|(end, _)| *end > at));
-            let outer = scopes.last().map_or("", |(_, prefix)| prefix);
-            let name = match self.schema_type {
-                SchemaType::Avro => self.avro_name(at, outer),
-                SchemaType::Protobuf => at
-                    .checked_sub(2)
-                    .filter(|&keyword| matches!(self.tokens[keyword].text, "message" | "enum"))
-                    .map(|_| format!("{outer}{}", self.tokens[at - 1].text)),
-                SchemaType::Json => None,
-            };
-            let Some(name) = name else { continue };
-            let prefix = if self.schema_type == SchemaType::Avro {
-                name[..name.rfind('.').map_or(0, |dot| dot + 1)].to_owned()
-            } else {
-                format!("{name}.")
+            let Some(name) = self.type_name(at, scopes.last().map_or("", |(_, prefix)| prefix)) else { continue };
+            let prefix = match self.notation {
+                Notation::Protobuf => format!("{name}."),
+                Notation::Json | Notation::Idl => name[..name.rfind('.').map_or(0, |dot| dot + 1)].to_owned(),
             };
             scopes.push((self.ends[at], prefix));
-            types.entry(name).or_insert(at);
+            // Several `extend` blocks may have one name.
+            let owner = *self.types.entry(name).or_insert(at);
+            for (name, field) in self.fields_within(at) {
+                self.fields.entry((owner, self.tokens[name].unescaped())).or_insert(field);
+            }
         }
-        types
+    }
+
+    fn type_name(&self, at: usize, outer: &str) -> Option<String> {
+        match (self.notation, self.before(at, 2)) {
+            (Notation::Idl, "fixed") if self.tokens[at].is("(") => Some(self.before(at, 1).to_owned()),
+            _ if !self.tokens[at].is("{") => None,
+            (Notation::Json, _) => self.avro_name(at, outer),
+            (Notation::Idl, "record" | "error" | "enum") => Some(self.before(at, 1).to_owned()),
+            (Notation::Protobuf, "message" | "enum" | "service") => Some(format!("{outer}{}", self.before(at, 1))),
+            (Notation::Protobuf, "=") if self.before(at, 4) == "group" => {
+                Some(format!("{outer}{}", self.before(at, 3)))
+            }
+            (Notation::Protobuf, "extend" | ".") => {
+                let keyword = (0..at).rev().find(|&one| matches!(self.tokens[one].text, "extend" | ";" | "{"))?;
+                Some(format!(
+                    "(extend {})",
+                    self.tokens[keyword + 1..at].iter().map(|one| one.text).collect::<String>()
+                ))
+            }
+            _ => None,
+        }
     }
 
     fn avro_name(&self, object: usize, outer: &str) -> Option<String> {
-        let text = |key| Some(self.tokens[self.member(object, key)?].text);
-        let is_type = matches!(text("type"), Some("record" | "error" | "enum" | "fixed"));
-        let name = if is_type { text("name")? } else { text("protocol").map(|_| "")? };
-        Some(match text("namespace") {
-            _ if name.contains('.') => name.to_owned(),
-            Some("") => name.to_owned(),
+        let text = |key| Some(self.tokens[self.member(object, key)?].unescaped());
+        let is_type = matches!(text("type").as_deref(), Some("record" | "error" | "enum" | "fixed"));
+        let name = if is_type { text("name")? } else { text("protocol").map(|_| "".into())? };
+        Some(match text("namespace").as_deref() {
+            _ if name.contains('.') => name.into_owned(),
+            Some("") => name.into_owned(),
             Some(space) => format!("{space}.{name}"),
             None => format!("{outer}{name}"),
         })
+    }
+
+    /// Returns the name of each field of a type, with the place that [`Self::field`] gives it.
+    fn fields_within(&self, owner: usize) -> Vec<(usize, usize)> {
+        if self.notation == Notation::Json {
+            let list = self.member(owner, "fields").or(self.member(owner, "symbols"));
+            return list
+                .into_iter()
+                .flat_map(|list| self.items(list))
+                .map(|field| (self.member(field, "name").unwrap_or(field), field))
+                .collect();
+        }
+        let is_oneof = |&at: &usize| self.tokens[at].is("{") && self.before(at, 2) == "oneof";
+        let declares = |&at: &usize| match (self.notation, self.before(at, 1), self.tokens[at + 1].text) {
+            (Notation::Idl, before, "=" | ";" | "," | "}") => before != "=",
+            (_, before, "=") => !matches!(before, "option" | "."),
+            (_, before, _) => matches!(before, "oneof" | "rpc"),
+        };
+        let in_oneofs = self.inside(owner).filter(is_oneof).flat_map(|oneof| self.inside(oneof));
+        self.inside(owner).chain(in_oneofs).filter(declares).map(|at| (at, at)).collect()
     }
 
     /// Returns the tokens directly within a bracket.
@@ -85,15 +154,17 @@ impl<'a> Declarations<'a> {
     }
 
     pub(crate) fn member(&self, object: usize, key: &str) -> Option<usize> {
-        self.items(object)
-            .filter(|&at| self.tokens[at].text == key && self.tokens[at + 1].is(":"))
-            .last()
-            .map(|at| at + 2)
+        self.members.get(&(object, key.into())).copied()
+    }
+
+    /// Returns the key of a value that is a member of an object.
+    pub(crate) fn key_of(&self, value: usize) -> Option<usize> {
+        value.checked_sub(2).filter(|key| self.tokens[key + 1].is(":"))
     }
 
     /// Returns the values on the way of a JSON pointer, as far as it leads.
-    pub(crate) fn way(&self, pointer: &str) -> Vec<usize> {
-        let mut keys = pointer.split('/').skip(1).map(|key| key.replace("~1", "/").replace("~0", "~"));
+    pub fn way(&self, pointer: &str) -> Vec<usize> {
+        let mut keys = pointer.split('/').skip(1).map(unescaped_step);
         let next = |&at: &usize| {
             let key = keys.next()?;
             if self.tokens[at].is("[") { self.items(at).nth(key.parse().ok()?) } else { self.member(at, &key) }
@@ -101,39 +172,49 @@ impl<'a> Declarations<'a> {
         std::iter::successors(self.tokens.first().map(|_| 0), next).collect()
     }
 
-    /// Returns the object of an Avro field, or the name of a Protobuf field, constant or oneof.
-    pub(crate) fn field(&self, owner: usize, name: &str) -> Option<usize> {
-        if self.schema_type == SchemaType::Avro {
-            return self
-                .items(self.member(owner, "fields")?)
-                .find(|&field| self.member(field, "name").is_some_and(|at| self.tokens[at].text == name));
+    /// Returns the keys and positions that lead to a value of JSON.
+    pub fn keys_to(&self, mut at: usize) -> Vec<String> {
+        let mut keys = Vec::new();
+        while let Some(&Some(parent)) = self.parents.get(at) {
+            keys.push(match self.key_of(at) {
+                Some(key) => self.tokens[key].unescaped().into_owned(),
+                None => self.items(parent).take_while(|&item| item < at).count().to_string(),
+            });
+            at = parent;
         }
-        let is_oneof = |at: usize| self.tokens[at].is("{") && self.tokens[at - 2].text == "oneof";
-        let in_oneofs = self.inside(owner).filter(|&at| is_oneof(at)).flat_map(|oneof| self.inside(oneof));
-        let declares = |&at: &usize| {
-            self.tokens[at].text == name
-                && self.tokens[at - 1].text != "option"
-                && (self.tokens[at + 1].is("=") || is_oneof(at + 1))
-        };
-        self.inside(owner).chain(in_oneofs).find(declares)
+        keys.reverse();
+        keys
     }
 
-    /// Returns the line of the value at a JSON pointer, or of the last one on its way.
-    pub fn line_at(&self, pointer: &str) -> Option<usize> {
-        let at = self.way(pointer).pop()?;
-        let key = at.checked_sub(2).filter(|key| self.tokens[key + 1].is(":"));
-        Some(self.tokens[key.unwrap_or(at)].line)
+    /// Returns the object of a field in JSON, or else the name of a field, constant, oneof or call.
+    pub(crate) fn field(&self, owner: usize, name: &str) -> Option<usize> {
+        self.fields.get(&(owner, name.into())).copied()
     }
 
-    /// Returns the line of a field or type, in Avro that of its `key`. What was removed is reported at the type that had it.
-    pub fn line_of(&self, site: &Site, key: &str) -> Option<usize> {
-        let owner = *self.types.get(&site.owner)?;
-        let field = site.member.as_ref().and_then(|name| self.field(owner, name));
-        let name = if self.schema_type == SchemaType::Avro {
-            self.member(field.unwrap_or(owner), key)?
-        } else {
-            field.unwrap_or(owner - 1)
-        };
-        Some(self.tokens[name].line)
+    /// Returns the name of the oneof that has a field.
+    pub(crate) fn oneof_of(&self, field: usize) -> Option<&'a str> {
+        let block = self.parents[field]?;
+        (self.before(block, 2) == "oneof").then(|| self.before(block, 1))
+    }
+
+    /// Returns the keyword `package` of a Protobuf file.
+    pub fn package(&self) -> Option<usize> {
+        self.tokens.iter().position(|token| token.depth == 0 && token.text == "package")
+    }
+
+    /// Returns the line of a token, or of its key.
+    pub fn line(&self, at: usize) -> usize {
+        self.tokens.get(at).map_or(1, |token| self.key_of(at).map_or(token.line, |key| self.tokens[key].line))
+    }
+
+    /// Returns the name of a type or of its field, in JSON the value of its `key`. For a field that was removed, it is the name of the type.
+    pub fn find(&self, owner: &str, member: Option<&str>, key: &str) -> Option<usize> {
+        let owner = *self.types.get(if self.notation == Notation::Idl { owner.rsplit('.').next()? } else { owner })?;
+        let field = member.and_then(|name| self.field(owner, name));
+        if self.notation != Notation::Json {
+            return Some(field.unwrap_or(owner - 1));
+        }
+        let object = field.unwrap_or(owner);
+        Some(self.member(object, key).unwrap_or(object))
     }
 }

@@ -1,17 +1,21 @@
 //! A cause with a message that shows it.
 
 use registrar_codecs::{Codec, Counterexample, hex};
-use registrar_formats::review::{Cause, Direction, Edit, Probe, causes, remedy};
-use registrar_formats::{Budget, Difference, NamedText, Schema, SchemaType};
+use registrar_formats::review::{Cause, Direction, causes};
+use registrar_formats::{Budget, Difference, NamedText, Schema, SchemaType, Strictness, parse};
+use registrar_text::shorten;
 use serde::Serialize;
 use serde_json::Value;
-use std::sync::OnceLock;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 
-/// The steps that the search for examples may take for one schema.
-const SEARCH_STEPS: u64 = 4_000_000;
+/// The steps that all searches for examples of one command or page may take.
+const SEARCH_STEPS: u64 = 8_000_000;
+/// The most that one search takes, so that a hopeless one leaves steps for the others.
+const MAX_STEPS_OF_ONE: u64 = 1_000_000;
 /// What one search costs at least, which bounds their number.
-const STEPS_PER_SEARCH: usize = 20_000;
-const MAX_LINE_BYTES: usize = 600;
+const MIN_STEPS_OF_ONE: usize = 10_000;
+pub(crate) const MAX_LINE_CHARS: usize = 600;
 
 /// A parsed schema with the texts of its references.
 pub struct Version {
@@ -28,8 +32,22 @@ impl Version {
     }
 
     /// A schema beyond the limits of the codecs gets no example.
-    fn codec(&self) -> Option<&Codec> {
+    fn codec(&self, budget: &mut Budget) -> Option<&Codec> {
+        if self.codec.get().is_none() {
+            let referenced: usize = self.references.iter().map(|one| one.text.len()).sum();
+            // A codec takes only the declarations of an import, which are a small part of a commented file.
+            budget.spend_reading(self.schema.text().len() + referenced / 4).ok()?;
+        }
         self.codec.get_or_init(|| Codec::of(&self.schema, &self.references).ok()).as_ref()
+    }
+
+    /// Parses another text with the same references. `None` if it is less valid than this one.
+    pub(crate) fn with_text(&self, text: &str) -> Option<Schema> {
+        let schema = parse(self.schema.schema_type(), text, &self.references, Strictness::New).ok()?;
+        // The strict rules find a reservation that collides with a field.
+        let is_valid =
+            schema.validate(true).is_ok() || (schema.validate(false).is_ok() && self.schema.validate(true).is_err());
+        is_valid.then_some(schema)
     }
 }
 
@@ -84,33 +102,7 @@ impl Serialize for Explanation {
     }
 }
 
-pub(crate) fn cut(line: &str) -> String {
-    if line.len() <= MAX_LINE_BYTES {
-        line.to_owned()
-    } else {
-        format!("{}...", &line[..line.floor_char_boundary(MAX_LINE_BYTES)])
-    }
-}
-
 impl Explanation {
-    /// Returns a sentence on what would be accepted in place of this change.
-    pub fn remedy(&self) -> Option<String> {
-        let accepted = match &self.cause.edit {
-            // The check takes no alias of a name without a namespace.
-            Some(Edit::Alias(name)) if name.starts_with('.') => "the old name".to_owned(),
-            Some(Edit::Alias(name)) => {
-                format!("the old name, or the new name with the alias {name}, if the type stays compatible")
-            }
-            _ if self.direction == Direction::Backward
-                && self.cause.kind == "OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL" =>
-            {
-                "the new property under the policy LENIENT, or at the level FORWARD".to_owned()
-            }
-            _ => return remedy(self.cause.difference.as_ref()?, self.direction),
-        };
-        Some(format!("This would be accepted: {accepted}."))
-    }
-
     /// Returns the cause and the example in sentences.
     pub fn lines(&self) -> Vec<String> {
         let (reader, writer) = self.direction.arrange("new", "old");
@@ -126,7 +118,7 @@ impl Explanation {
         } else {
             all.push("No message that shows this was found, although there may be one.".to_owned());
         }
-        all.iter().map(|line| cut(line)).collect()
+        all.iter().map(|line| shorten(line, MAX_LINE_CHARS)).collect()
     }
 }
 
@@ -136,22 +128,64 @@ pub struct Explained {
     pub breaks: Vec<Explanation>,
     /// Those of the compatible changes that lose values.
     pub losses: Vec<Explanation>,
+    pub(crate) has_unknown_symbols: bool,
 }
 
-/// Explains the comparisons of one schema, within one budget.
-pub struct Explainer {
-    causes: Budget,
-    search: Budget,
+/// The one budget of a command or page for examples. Its clones share it.
+#[derive(Clone, Debug, Default)]
+pub struct ExampleSearch {
+    spent: Arc<AtomicU64>,
 }
 
-impl Default for Explainer {
-    fn default() -> Self {
-        Self { causes: Budget::default(), search: Budget::new(SEARCH_STEPS) }
+impl ExampleSearch {
+    /// A search that finds nothing, for reports that nobody reads.
+    pub fn none() -> Self {
+        Self { spent: Arc::new(SEARCH_STEPS.into()) }
+    }
+
+    fn left(&self) -> u64 {
+        SEARCH_STEPS.saturating_sub(self.spent.load(Ordering::Relaxed))
+    }
+
+    fn find(&self, (reader, writer): (&Version, &Version), cause: &Cause) -> Option<Example> {
+        let mut budget = Budget::new(self.left().min(MAX_STEPS_OF_ONE));
+        budget.spend(MIN_STEPS_OF_ONE).ok()?;
+        let codecs = writer.codec(&mut budget).zip(reader.codec(&mut budget));
+        let found = codecs.and_then(|(writer, reader)| writer.counterexample(reader, cause, &mut budget));
+        self.spent.fetch_add(budget.spent(), Ordering::Relaxed);
+        found.map(Example::from)
+    }
+
+    /// Looks for an example of each of the explanations of one comparison.
+    pub fn illustrate(&self, new: &Version, old: &Version, explanations: &mut [Explanation]) {
+        for one in &mut *explanations {
+            one.example = self.find(one.direction.arrange(new, old), &one.cause);
+        }
+        // In JSON Schema, a change can make a message fail in another place than its own. Of several, none could claim that message.
+        if let [only] = explanations
+            && only.example.is_none()
+            && new.schema.schema_type() == SchemaType::Json
+        {
+            only.example = self.find(only.direction.arrange(new, old), &Cause::default());
+        }
     }
 }
 
+/// Finds the causes in the comparisons of one schema, within one budget.
+#[derive(Default)]
+pub struct Explainer {
+    causes: Budget,
+    /// The search of the whole command or page.
+    pub examples: ExampleSearch,
+}
+
 impl Explainer {
-    /// Explains the `differences` that a check has found in one direction, which may be none.
+    /// Shares the budget for examples with the other schemas of a command or page.
+    pub fn new(examples: &ExampleSearch) -> Self {
+        Self { causes: Budget::default(), examples: examples.clone() }
+    }
+
+    /// Explains the `differences` that a check has found in one direction, which may be none. Examples are left to [`ExampleSearch`].
     pub fn explain(
         &mut self,
         new: &Version,
@@ -166,24 +200,14 @@ impl Explainer {
             differences,
             &mut self.causes,
         );
-        let sides = direction.arrange(new, old);
-        let [mut breaks, losses] = [found.breaks, found.losses].map(|all| {
-            all.into_iter()
-                .map(|cause| Explanation { example: self.search(sides, &cause), cause, direction })
-                .collect::<Vec<_>>()
-        });
-        // In JSON Schema, a change can make a message fail in another place than its own.
-        if new.schema.schema_type() == SchemaType::Json
-            && breaks.iter().all(|one| one.example.is_none())
-            && let Some(first) = breaks.first_mut().filter(|first| !first.cause.probe.route.is_empty())
-        {
-            first.example = self.search(sides, &Cause { probe: Probe::default(), ..first.cause.clone() });
-        }
-        Explained { breaks, losses }
+        let [breaks, losses] = [found.breaks, found.losses]
+            .map(|all| all.into_iter().map(|cause| Explanation { cause, direction, example: None }).collect());
+        Explained { breaks, losses, has_unknown_symbols: found.has_unknown_symbols }
     }
 
-    fn search(&mut self, (reader, writer): (&Version, &Version), cause: &Cause) -> Option<Example> {
-        self.search.spend(STEPS_PER_SEARCH).ok()?;
-        writer.codec()?.counterexample(reader.codec()?, cause, &mut self.search).map(Example::from)
+    /// Returns `None` if the rest of the budget is needed for the examples of findings.
+    pub(crate) fn finds_refused_message(&self, reader: &Version, writer: &Version) -> Option<bool> {
+        (self.examples.left() > SEARCH_STEPS / 2)
+            .then(|| self.examples.find((reader, writer), &Cause::default()).is_some())
     }
 }

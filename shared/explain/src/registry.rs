@@ -30,11 +30,11 @@ pub(crate) async fn visible<R: Registry, T: DeserializeOwned>(
     call: Call<T>,
 ) -> Result<Option<T>, R::Error> {
     let response = registry.respond(&call).await?;
-    if matches!(response.status().as_u16(), 400..=405 | 422 | 501) {
-        Ok(None)
-    } else {
-        registry.read(&call, &response).map(Some)
-    }
+    if is_hidden(response.status().as_u16()) { Ok(None) } else { registry.read(&call, &response).map(Some) }
+}
+
+pub(crate) fn is_hidden(status: u16) -> bool {
+    matches!(status, 400..=405 | 422 | 501)
 }
 
 /// Returns the name by which a query means a context, also the default one.

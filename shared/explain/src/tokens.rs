@@ -1,5 +1,6 @@
 //! The words and signs of a schema file with their positions, which the parsed models lack.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
 /// A word, a sign, or a string without its quotes.
@@ -16,7 +17,17 @@ pub struct Token<'a> {
     pub(crate) bytes: Range<usize>,
 }
 
-impl Token<'_> {
+impl<'a> Token<'a> {
+    /// Returns what a string of JSON means.
+    pub(crate) fn unescaped(&self) -> Cow<'a, str> {
+        if self.text.contains('\\')
+            && let Ok(text) = serde_json::from_str::<String>(&format!("\"{}\"", self.text))
+        {
+            return text.into();
+        }
+        self.text.into()
+    }
+
     pub(crate) fn is(&self, sign: &str) -> bool {
         self.is_sign && self.text == sign
     }
@@ -41,7 +52,7 @@ pub fn tokens(text: &str) -> Vec<Token<'_>> {
     let (mut start, mut line, mut depth, mut all) = (0, 1, 0_usize, Vec::new());
     let is_word = |one: char| one.is_alphanumeric() || "_$-".contains(one);
     while let Some(first) = text[start..].chars().next() {
-        let (rest, is_quote) = (&text[start..], matches!(first, '"' | '\''));
+        let (rest, is_quote) = (&text[start..], matches!(first, '"' | '\'' | '`'));
         let (length, word) = if rest.starts_with("//") {
             (rest.find('\n').unwrap_or(rest.len()), None)
         } else if let Some(comment) = rest.strip_prefix("/*") {

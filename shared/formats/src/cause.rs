@@ -2,8 +2,11 @@
 
 use crate::Difference;
 
+/// The kind of the loss by which a reader gets a default or a bare number for a symbol that it lacks.
+pub(crate) const UNKNOWN_SYMBOL: &str = "UNKNOWN_SYMBOL";
+
 /// Which of two versions is the reader.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Direction {
     /// The new version reads old data.
     Backward,

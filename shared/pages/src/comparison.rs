@@ -4,8 +4,9 @@ use crate::api::Api;
 use crate::api::answers::{StoredVersion, Summary};
 use crate::error::PageError;
 use crate::html::cut;
-use registrar_explain::{Explained, Explainer, Explanation, Version};
-use registrar_formats::review::Direction;
+use crate::page::Page;
+use registrar_explain::{Advised, Explainer, Explanation, Safety, Version};
+use registrar_formats::review::{Cause, Direction};
 use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
 use registrar_formats::{Budget, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, compatibility_within};
 use registrar_model::{Level, Metadata, Policy};
@@ -53,6 +54,7 @@ pub(crate) struct Obstacle {
     pub(crate) description: Vec<String>,
     /// What would be accepted.
     pub(crate) remedy: Option<String>,
+    cause: Option<Cause>,
 }
 
 /// The reason why the registry does not compare a version.
@@ -84,8 +86,7 @@ pub(crate) struct Comparison {
     obstacles: Vec<Obstacles>,
     /// The first changes since the newest version that pass although they lose values.
     pub(crate) losses: Vec<Explanation>,
-    /// The described obstacles.
-    pub(crate) breaks: Vec<Explanation>,
+    pub(crate) safety: Safety,
     explainer: Explainer,
     /// Why the comparison ended before it had a verdict.
     cut: Option<String>,
@@ -93,10 +94,12 @@ pub(crate) struct Comparison {
 
 impl Comparison {
     /// Compares the versions that `level` regards. The result serves all levels that are as transitive as `level`.
-    pub(crate) async fn of(api: Api<'_>, question: Question<'_>, level: Level) -> Result<Self, PageError> {
+    pub(crate) async fn of(page: &Page<'_>, question: Question<'_>, level: Level) -> Result<Self, PageError> {
         let Question { schema, metadata, summary, follows, rules } = question;
+        let api = page.api;
         api.visit.admit(usize::MAX).await;
-        let (mut comparison, mut budget) = (Self::default(), Budget::new(api.visit.settings().max_check_steps));
+        let mut comparison = Self { explainer: Explainer::new(&page.examples), ..Self::default() };
+        let mut budget = Budget::new(api.visit.settings().max_check_steps);
         let (mut read, mut newest_metadata) = (0, None);
         let unread = Unread::of(summary, level);
         let below = summary.versions.iter().rev().copied().filter(|other| *other < follows);
@@ -152,6 +155,15 @@ impl Comparison {
         Ok(())
     }
 
+    /// Says at each obstacle what the best edit does about it.
+    pub(crate) fn name_remedies(&mut self, advice: &Advised) {
+        for obstacle in self.obstacles.iter_mut().flat_map(|all| &mut all.first) {
+            if let Some(cause) = &obstacle.cause {
+                obstacle.remedy = advice.remedy(cause);
+            }
+        }
+    }
+
     pub(crate) fn verdict(&self, level: Level) -> Verdict<'_> {
         let counts = |obstacle: &&Obstacles| match obstacle.direction {
             Direction::Backward => level.checks_backward(),
@@ -196,6 +208,7 @@ async fn obstacles(
             place: "/".to_owned(),
             description: vec!["The versions have different languages".to_owned()],
             remedy: Some("Use a new subject for the other language.".to_owned()),
+            cause: None,
         };
         let only =
             |&direction| Obstacles { against, direction, first: vec![other_language()], count: 1, may_be_more: false };
@@ -208,21 +221,25 @@ async fn obstacles(
         let differences =
             compatibility_within(budget, rules.policy, api.visit.settings().protobuf_rules, reader, writer);
         let differences = differences.map_err(PageError::unfit)?;
-        let warns = comparison.compared.is_empty() && direction == Direction::Backward;
-        if differences.is_empty() && !warns {
-            continue;
+        let mut explained = comparison.explainer.explain(new, &old, direction, &differences);
+        comparison.safety.regard((new, &old), direction, (rules.policy, &explained), &comparison.explainer);
+        let count = explained.breaks.len();
+        if !comparison.compared.is_empty() || direction == Direction::Forward {
+            explained.losses.clear();
         }
-        let Explained { breaks, losses } = comparison.explainer.explain(new, &old, direction, &differences);
-        comparison.losses.extend(losses.into_iter().filter(|_| warns).take(MOST_DESCRIBED));
+        for shown in [&mut explained.breaks, &mut explained.losses] {
+            shown.truncate(MOST_DESCRIBED);
+            comparison.explainer.examples.illustrate(new, &old, shown);
+        }
+        comparison.losses.append(&mut explained.losses);
         let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
         found.extend((!differences.is_empty()).then(|| Obstacles {
             against,
             direction,
-            first: breaks.iter().take(MOST_DESCRIBED).map(described).collect(),
-            count: breaks.len(),
+            first: explained.breaks.iter().map(described).collect(),
+            count,
             may_be_more: differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES,
         }));
-        comparison.breaks.extend(breaks.into_iter().take(MOST_DESCRIBED));
     }
     Ok(found)
 }
@@ -233,6 +250,7 @@ fn described(one: &Explanation) -> Obstacle {
         kind: one.cause.kind,
         place: cut::line(one.cause.field.as_deref().unwrap_or(path)).into(),
         description: one.lines(),
-        remedy: one.remedy().map(|text| cut::line(&text).into()),
+        remedy: None,
+        cause: Some(one.cause.clone()),
     }
 }

@@ -12,6 +12,7 @@ use bytes::Bytes;
 use http::{Response, StatusCode};
 use maud::Markup;
 use registrar_access::{Action, Resource};
+use registrar_explain::ExampleSearch;
 use registrar_formats::json_extent;
 use registrar_http::{Standing, Visit};
 use registrar_model::Subject;
@@ -33,6 +34,7 @@ pub(crate) struct Page<'a> {
     /// The query of GET, or the form of POST.
     pub(crate) fields: Fields,
     pub(crate) room: Room,
+    pub(crate) examples: ExampleSearch,
 }
 
 impl Page<'_> {

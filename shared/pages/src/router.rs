@@ -13,6 +13,7 @@ use bytes::Bytes;
 use futures_util::future::{BoxFuture, FutureExt};
 use http::header::{ALLOW, ORIGIN, SET_COOKIE};
 use http::{HeaderValue, Method, Response, StatusCode};
+use registrar_explain::ExampleSearch;
 use registrar_http::{Visit, Visitor};
 
 pub(crate) async fn answer(visit: Visit<'_>, body: Bytes) -> Response<Bytes> {
@@ -114,7 +115,18 @@ async fn in_session(
         Err(answer) => return Err(PageError::of(&answer)),
     };
     let (api, token) = (Api::new(visit, &session.visitor), signer.token(session));
-    let page = Page { name, visit, site, signer, api, standing, token, fields, room: Room::of(visit) };
+    let page = Page {
+        name,
+        visit,
+        site,
+        signer,
+        api,
+        standing,
+        token,
+        fields,
+        room: Room::of(visit),
+        examples: ExampleSearch::default(),
+    };
     let is_post = visit.request().method == Method::POST;
     let is_door = matches!(name, PageName::SignIn | PageName::SignOut | PageName::Authorize | PageName::Callback);
     let answer = if page.standing.is_none() && !is_door {

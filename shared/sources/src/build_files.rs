@@ -71,6 +71,7 @@ impl BuildFolders {
 
 fn read(file: &Path) -> Result<Value, Error> {
     let text = FileTree::Disk.read(file).map_err(|error| unreadable(file, &error))?.into_text();
-    let config = yaml::to_json(&text).and_then(|json| serde_json::from_str(&json).map_err(|error| error.to_string()));
+    let config =
+        yaml::to_json(&text).and_then(|json| serde_json::from_str(&json).map_err(|error| error.to_string().into()));
     Ok(config.map_err(|why| format!("{}: {why}", file.display()))?)
 }

@@ -1,6 +1,7 @@
 //! Reads schema files, and finds the files that they use. A name without a file is left to the parser, which says where it is used.
 
 use crate::input::{self, EXTENSIONS, Reason, Syntax};
+use crate::invalid::InvalidText;
 use crate::project::Project;
 use crate::text::{LinkedSchema, SchemaText, SourceFile};
 use crate::tree::{Content, FileTree, unreadable, without_dots};
@@ -123,19 +124,19 @@ impl<'a> Reader<'a> {
         })
     }
 
-    fn idl_import(&self, user: &Path, name: &str) -> Result<(PathBuf, String), String> {
+    fn idl_import(&self, user: &Path, name: &str) -> Result<(PathBuf, String), InvalidText> {
         let folders = user.parent().into_iter().chain(self.roots.iter().map(PathBuf::as_path));
         let path = folders.map(|folder| without_dots(&folder.join(name))).find(|path| self.tree.has(path));
         let path = path.ok_or("there is no such file; --include names further folders")?;
         self.imported.borrow_mut().insert(path.clone());
-        self.tree.read(&path).map(|content| (path, content.into_text())).map_err(|error| error.to_string())
+        self.tree.read(&path).map(|content| (path, content.into_text())).map_err(|error| error.to_string().into())
     }
 
     pub(crate) fn link(&mut self, own: Rc<SchemaText>) -> Result<LinkedSchema, Error> {
         let named = |one: Import| NamedText { name: one.name, text: one.schema.text.clone() };
         let imports = self.all_imports(&own)?;
         let files = imports.iter().map(|one| Rc::clone(&one.schema)).collect();
-        Ok(LinkedSchema { own, references: imports.into_iter().map(named).collect(), files })
+        Ok(LinkedSchema { files, ..LinkedSchema::new(own, imports.into_iter().map(named).collect()) })
     }
 
     /// Returns what a schema uses directly or not, dependencies first.

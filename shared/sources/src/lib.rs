@@ -10,6 +10,7 @@ mod git;
 mod imports;
 mod init;
 mod input;
+mod invalid;
 mod layout;
 mod project;
 pub mod pull;
@@ -24,6 +25,7 @@ mod tree;
 
 pub use init::first_project_file;
 pub use input::{EXTENSIONS, MAX_FILE_BYTES};
+pub use invalid::InvalidText;
 pub use project::{Glob, PROJECT_FILE, Project};
 pub use search::{Key, SchemaSet, Search, read_alone};
 pub use settings::Settings;

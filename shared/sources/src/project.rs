@@ -4,6 +4,7 @@ use crate::settings::{Acceptance, LanguageName, LintExemptions, PolicyName, Sett
 use crate::tree::{FileTree, real_path, relative, unreadable, with_slashes, without_dots};
 use glob::{MatchOptions, Pattern};
 use registrar_client::{Error, ErrorKind};
+use registrar_explain::SettingPlace;
 use registrar_model::{ContextName, Level, SchemaType, Subject};
 use registrar_settings::declared;
 use registrar_text::Comments;
@@ -11,6 +12,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use toml::Spanned;
 
 /// The name of the configuration file.
 pub const PROJECT_FILE: &str = "registrar.toml";
@@ -25,8 +27,8 @@ struct Section {
     include: Vec<PathBuf>,
     exclude: Vec<Glob>,
     context: Option<Context>,
-    level: Option<LevelName>,
-    policy: Option<PolicyName>,
+    level: Option<Spanned<LevelName>>,
+    policy: Option<Spanned<PolicyName>>,
     #[serde(default)]
     lint: LintExemptions,
     normalize: Option<bool>,
@@ -50,8 +52,8 @@ struct SubjectRule {
     topics: Vec<Template>,
     #[serde(default)]
     key: bool,
-    level: Option<LevelName>,
-    policy: Option<PolicyName>,
+    level: Option<Spanned<LevelName>>,
+    policy: Option<Spanned<PolicyName>>,
     #[serde(default)]
     lint: LintExemptions,
     normalize: Option<bool>,
@@ -431,12 +433,21 @@ impl Project {
         self.settings(schema.path(), schema.path().parent().unwrap_or(schema.path()))
     }
 
+    fn place_of<T>(&self, setting: Option<&Spanned<T>>) -> Option<SettingPlace> {
+        let line = setting.map(|found| self.text[..found.span().start].matches('\n').count() + 1);
+        Some(SettingPlace::Project(relative(self.file.as_ref()?, &std::env::current_dir().unwrap_or_default()), line))
+    }
+
     pub(crate) fn settings(&self, file: &Path, root: &Path) -> Settings {
         let name = self.folder.as_ref().map(|folder| relative(file, folder));
         let (rule, all) = (self.rule(file, root), &self.section);
+        let level = rule.and_then(|rule| rule.level.as_ref()).or(all.level.as_ref());
+        let policy = rule.and_then(|rule| rule.policy.as_ref()).or(all.policy.as_ref());
         Settings {
-            level: rule.and_then(|rule| rule.level).or(all.level).map(|level| level.0),
-            policy: rule.and_then(|rule| rule.policy).or(all.policy).map(|policy| policy.0),
+            level: level.map(|level| level.get_ref().0),
+            policy: policy.map(|policy| policy.get_ref().0),
+            level_place: self.place_of(level),
+            policy_place: self.place_of(policy),
             lint: all.lint.and(rule.map(|rule| &rule.lint)),
             accepted: all.accept.iter().filter(|one| Some(&one.file) == name.as_ref()).cloned().collect(),
             name,

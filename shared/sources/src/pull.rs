@@ -156,7 +156,10 @@ impl<'a> Pull<'a> {
             found.push((path, Pulled { file: String::new(), source, text }));
         }
         if let Some((_, top)) = found.first_mut().filter(|_| !by_url.is_empty()) {
-            top.text = format!("{}\n", indented(&bundled(&top.text, &by_url)?).trim_end());
+            top.text = format!(
+                "{}\n",
+                indented(&bundled(&top.text, &by_url).map_err(|why| format!("{}: {why}", top.source))?).trim_end()
+            );
         }
         self.place(found, language, folder)
     }

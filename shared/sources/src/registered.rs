@@ -29,9 +29,14 @@ pub async fn fetch(
 }
 
 /// Fetches the references of a schema, which messages name by `label`.
-pub async fn linked(client: &RegistryClient, found: SchemaString<'_>, label: String) -> Result<LinkedSchema, Error> {
+pub async fn linked(
+    client: &RegistryClient,
+    found: SchemaString<'static>,
+    label: String,
+) -> Result<LinkedSchema, Error> {
     let own = Rc::new(text_of(&found, label)?);
-    Ok(LinkedSchema::new(own, client.referenced_texts(found.subject.as_deref(), found.references).await?))
+    let texts = client.referenced_texts(found.subject.as_deref(), found.references.clone()).await?;
+    Ok(LinkedSchema { registered: found.references, ..LinkedSchema::new(own, texts) })
 }
 
 pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaText, Error> {
@@ -109,6 +114,12 @@ pub(crate) async fn config(client: &RegistryClient, subject: &str) -> Result<Val
         Some(config) => Ok(config),
         None => client.typed().call(calls::setting(Setting::Config, "")).await,
     }
+}
+
+/// Returns the subject that a configuration makes `subject` an alias of.
+pub(crate) fn alias_in(config: &Value, subject: &str) -> Option<Subject> {
+    let name = config["alias"].as_str().filter(|name| !name.is_empty())?;
+    Some(Subject::parse(subject).alias_target(name))
 }
 
 /// Rewrites a refusal, which has the whole schema in front of its cause or behind it.

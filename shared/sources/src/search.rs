@@ -10,6 +10,7 @@ use crate::subjects::record_of;
 use crate::text::{LinkedSchema, SchemaText, SourceFile};
 use crate::tree::{self, Content, FileTree, real_path, unreadable, with_slashes};
 use registrar_client::{Error, ErrorKind, Reporter};
+use registrar_explain::SettingPlace;
 use registrar_model::SchemaType;
 use registrar_text::Comments;
 use std::collections::{BTreeMap, BTreeSet};
@@ -432,9 +433,12 @@ impl Search {
             // A file without a name that its template needs is reported by `push`, and has no subject to be paired by.
             let subjects = self.project.subjects(&file, &root, &names).unwrap_or_default();
             let mut settings = self.project.settings(&file, &root);
-            settings.level = version.as_ref().and_then(|one| one.level).or(settings.level);
-            set.entries
-                .insert((key, member.filter(|_| !is_single)), Entry { schema, subjects, settings, version, is_beside });
+            if let Some(level) = version.as_ref().and_then(|one| one.level) {
+                settings.level = Some(level);
+                settings.level_place = Some(SettingPlace::Manifest);
+            }
+            let member = if is_single { None } else { member };
+            set.entries.insert((key, member), Entry { schema, subjects, settings, version, is_beside });
         }
         set.imported = reader.imported.take();
         Ok(set)

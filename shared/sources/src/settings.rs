@@ -1,8 +1,9 @@
 //! What `registrar.toml` says about one schema.
 
-use crate::review::SchemaReport;
+use crate::review::{SchemaReport, Verdict};
 use crate::text::LinkedSchema;
 use registrar_client::Reporter;
+use registrar_explain::{Advised, SettingPlace};
 use registrar_formats::review::{Lint, LintRule};
 use registrar_model::{Level, Policy, SchemaType, Sha256Hash};
 use serde::Deserialize;
@@ -19,6 +20,9 @@ pub struct Settings {
     pub(crate) level: Option<Level>,
     /// The policy for JSON Schema.
     pub policy: Option<Policy>,
+    /// Where the level is named, or could be.
+    pub(crate) level_place: Option<SettingPlace>,
+    pub(crate) policy_place: Option<SettingPlace>,
     pub(crate) normalize: Option<bool>,
     pub(crate) metadata: Option<Map<String, Value>>,
     pub(crate) rules: Option<Map<String, Value>>,
@@ -146,7 +150,7 @@ impl Settings {
         schema: &LinkedSchema,
         reporter: &dyn Reporter,
     ) -> SchemaReport {
-        if report.verdict != "incompatible" {
+        if report.verdict != Verdict::Incompatible {
             return report;
         }
         let Some(reason) = self.acceptance(old, schema) else {
@@ -154,12 +158,7 @@ impl Settings {
             return report;
         };
         reporter.warn(&format!("{} is incompatible, which is accepted: {reason}", report.source));
-        SchemaReport {
-            verdict: "accepted",
-            findings: Vec::new(),
-            advice: registrar_explain::Advice::default(),
-            ..report
-        }
+        SchemaReport { verdict: Verdict::Accepted, findings: Vec::new(), advice: Advised::default(), ..report }
     }
 
     /// Returns whether `lint` leaves a finding out.

@@ -1,8 +1,9 @@
 //! The text of a schema, and the schema once its references are found.
 
+use crate::invalid::InvalidText;
 use registrar_api::SchemaReference;
 use registrar_client::Error;
-use registrar_formats::review::{Links, Outline, links, outline};
+use registrar_formats::review::{Links, Lint, Outline, ineffective_attributes, links, outline};
 use registrar_formats::{NamedText, Schema, Strictness, parse};
 use registrar_model::SchemaType;
 use serde_json::{Value, json};
@@ -24,7 +25,7 @@ pub struct SchemaText {
     /// The full name of the type, in a file that has several.
     pub(crate) member: Option<String>,
     /// Why the file gives no text.
-    pub(crate) fault: Option<String>,
+    pub(crate) fault: Option<InvalidText>,
 }
 
 /// A file as its author wrote it.
@@ -42,6 +43,8 @@ pub struct LinkedSchema {
     pub(crate) references: Vec<NamedText>,
     /// Those of the references that come from files.
     pub(crate) files: Vec<Rc<SchemaText>>,
+    /// Its own references as a request names them, if they are registered.
+    pub(crate) registered: Vec<SchemaReference<'static>>,
 }
 
 impl SchemaText {
@@ -66,9 +69,12 @@ impl SchemaText {
 
     /// Returns the full name of an Avro record, enum or fixed type.
     pub(crate) fn record_name(&self) -> Option<&str> {
-        let json = crate::input::json::read(&self.text).ok();
-        let is_named = json.is_none_or(|json| json.root().get("name").is_some());
-        self.links.defined.first().filter(|_| self.schema_type == SchemaType::Avro && is_named).map(String::as_str)
+        if self.schema_type != SchemaType::Avro
+            || crate::input::json::read(&self.text).is_ok_and(|json| json.root().get("name").is_none())
+        {
+            return None;
+        }
+        self.links.defined.first().map(String::as_str)
     }
 
     /// Returns the body of a request. Defaults are left out, since old registries refuse members that they do not know.
@@ -86,7 +92,7 @@ impl SchemaText {
 
 impl LinkedSchema {
     pub(crate) fn new(own: Rc<SchemaText>, references: Vec<NamedText>) -> Self {
-        Self { own, references, files: Vec::new() }
+        Self { own, references, files: Vec::new(), registered: Vec::new() }
     }
 
     pub(crate) fn file_of(&self, reference: &str) -> Option<&SchemaText> {
@@ -97,10 +103,10 @@ impl LinkedSchema {
             .min_by_key(|file| !file.path().ends_with(reference))
             .map(Rc::as_ref)
     }
-    pub(crate) fn read(&self, strictness: Strictness) -> Result<Schema, String> {
+    pub(crate) fn read(&self, strictness: Strictness) -> Result<Schema, InvalidText> {
         let SchemaText { schema_type, text, fault, .. } = &*self.own;
         fault.clone().map_or(Ok(()), Err)?;
-        parse(*schema_type, text, &self.references, strictness).map_err(|error| error.to_string())
+        Ok(parse(*schema_type, text, &self.references, strictness)?)
     }
 
     /// Parses by the rules for stored schemas.
@@ -109,15 +115,24 @@ impl LinkedSchema {
     }
 
     /// Parses by the rules of a registration.
-    pub fn validated(&self) -> Result<Schema, String> {
+    pub fn validated(&self) -> Result<Schema, InvalidText> {
         let schema = self.read(Strictness::New)?;
-        schema.validate(false).map_err(|error| error.to_string())?;
+        schema.validate(false)?;
         Ok(schema)
     }
 
     /// Returns the types and fields.
     pub fn outline(&self) -> Result<Outline, Error> {
         outline(&self.parsed()?).map_err(|error| self.invalid(&error))
+    }
+
+    /// Returns the attributes of an Avro text that have no effect.
+    pub fn ineffective_attributes(&self) -> Vec<Lint> {
+        if self.own.schema_type == SchemaType::Avro {
+            ineffective_attributes(&self.own.text, usize::MAX)
+        } else {
+            Vec::new()
+        }
     }
 
     /// Returns whether both have the same text and refer to the same texts.

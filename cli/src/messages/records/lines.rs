@@ -3,11 +3,12 @@
 use super::WrittenAs;
 use crate::failure::Failure;
 use crate::messages::decoder::{Decoder, Record};
+use crate::messages::diagnosis::Origin;
 use crate::messages::glue;
 use crate::messages::window::{BYTE_ORDER_MARK, Window};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use registrar_codecs::{Extent, hex};
+use registrar_codecs::{Extent, Guess, hex};
 
 /// The widths at which `od`, `xxd -p`, `openssl`, `basenc`, `base64` and `fold` wrap.
 const WIDTHS: [usize; 6] = [32, 47, 60, 64, 76, 80];
@@ -34,7 +35,7 @@ pub(super) fn read(input: &mut Window, format: WrittenAs, decoder: &mut Decoder<
         if width > 0 || lack_prefix || has_keys && text.contains(&b' ') {
             match parts(text, format, has_keys) {
                 Ok([key, value]) => decoder.take(Record::of(key.as_deref(), value.as_deref()), place)?,
-                Err(failure) => decoder.refuse(explained(failure, text), place)?,
+                Err(failure) => decoder.refuse(explained(failure, text, input.bytes(), &decoder.origin), place)?,
             }
         }
         // After a byte order mark, the line of the file goes on.
@@ -80,15 +81,21 @@ fn bytes(text: &[u8], format: WrittenAs) -> Result<Vec<u8>, Failure> {
     Ok(read.map_err(|why| format!("{why}; see --format"))?)
 }
 
-/// Names the cause if a line cannot be read because a file in another encoding was appended.
-fn explained(failure: Failure, text: &[u8]) -> Failure {
+/// Names the cause if a line cannot be read . `rest` is the input from that line on.
+fn explained(failure: Failure, text: &[u8], rest: &[u8], origin: &Origin) -> Failure {
     match text {
         [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => {
             "a text in UTF-16 begins here; name each file instead of joining them".into()
         }
         // That is a faulty line of hex or base64.
         [b'0', ..] | [b'A', b'A', ..] if !text.starts_with(b"0000000 ") => failure,
-        _ => crate::messages::decoder::guessed(failure, text),
+        _ => match STANDARD.decode(text.trim_ascii()) {
+            // Many words are base64 too, but they have no padding, and their bytes are not Protobuf.
+            Ok(bytes) if text.contains(&b'=') || Guess::of(&bytes) == Some(Guess::BareProtobuf) => {
+                origin.read_as(WrittenAs::Base64).guessed(failure, &bytes)
+            }
+            _ => origin.read_as(WrittenAs::Raw).guessed(failure, rest),
+        },
     }
 }
 

@@ -26,6 +26,7 @@ pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), 
                 length
             }
             Err(failure) => {
+                let failure = decoder.damaged(failure, input.bytes());
                 decoder.refuse(explained(failure, input.bytes()), place)?;
                 let starts_record = |three: &[u8]| three == b"\n\0\0";
                 input.until(&mut decoder.out, |bytes| bytes.windows(3).position(starts_record).map(|at| at + 1))?
@@ -91,8 +92,11 @@ fn explained(failure: Failure, bytes: &[u8]) -> Failure {
         (Exit::NotFound | Exit::Finding, [0, _, _, 5..=255, 0, 0, ..] | [0, _, 1..=255, _, 0, 0, ..]) => {
             failure.exit.because(format!("{failure}; if each message follows its length, add --format length"))
         }
-        (Exit::Finding, _) if bytes.contains(&b'\n') => {
+        (Exit::Finding, [0, 0, ..] | [1 | 3, ..]) if bytes.contains(&b'\n') => {
             unfit(format_args!("{failure}; if these are several records, {SAFE_FLAGS}"))
+        }
+        (Exit::Finding, _) if bytes.windows(3).any(|next| next == b"\n\0\0") => {
+            unfit(format_args!("{failure}; if this is the rest of a record with a line feed, {SAFE_FLAGS}"))
         }
         _ => failure,
     }

@@ -5,6 +5,7 @@
 
 use crate::failure::Failure;
 use crate::messages::decoder::{Decoder, Loss, Part, Record, SAFE_FLAGS};
+use crate::messages::diagnosis::Origin;
 use crate::messages::unfit;
 use crate::messages::window::Window;
 use serde::Deserialize;
@@ -56,12 +57,12 @@ struct Header {
     value: Option<Bytes>,
 }
 
-fn parse(text: &[u8]) -> Result<Printed<Header>, Failure> {
+fn parse(text: &[u8], origin: &Origin) -> Result<Printed<Header>, Failure> {
     let Ok(Printed { topic, partition, offset, key, value, headers }) =
         serde_json::from_slice::<Printed<Option<Bytes>>>(text)
     else {
         return serde_json::from_slice(text).map_err(|error| {
-            crate::messages::decoder::guessed(
+            origin.read_as(super::WrittenAs::Raw).guessed(
                 unfit(format_args!("this is JSON, but not a record as kcat -J or rpk topic consume print it: {error}")),
                 text,
             )
@@ -93,7 +94,7 @@ pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), 
     while let Some(length) = input.next_json(&mut decoder.out)? {
         number += 1;
         let (text, place) = (&input.bytes()[..length], format_args!("{}, record {number}", input.name));
-        match parse(text).and_then(|printed| with_value(printed, text)) {
+        match parse(text, &decoder.origin).and_then(|printed| with_value(printed, text)) {
             Ok(printed) => printed.hand_over(loss(text), place, decoder)?,
             Err(failure) => decoder.refuse(failure, place)?,
         }

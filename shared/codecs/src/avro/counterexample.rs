@@ -12,7 +12,7 @@ use registrar_formats::review::Cause;
 
 impl AvroCodec {
     pub(crate) fn counterexample(&self, reader: &Self, cause: &Cause, budget: &mut Budget) -> Option<Counterexample> {
-        budget.spend_reading(self.resolved.len() + reader.resolved.len()).ok()?;
+        budget.spend(self.resolved.len() + reader.resolved.len()).ok()?;
         let (json, is_loss) = (schema_json(&self.resolved).ok()?, cause.difference.is_none());
         let value = Definitions::of(&json).reaching(&cause.probe, &mut example::Budget::smallest()).ok()?;
         let options = JsonOptions { avro_json: Some(AvroJson::Plain), iso_times: is_loss, ..JsonOptions::default() };
@@ -24,7 +24,12 @@ impl AvroCodec {
         let mut reading = read(reader);
         if reading.is_err() {
             // Another cause may fail first, so the error is taken from a reader that has only the fields on the way.
-            reading = Err(read(&reader.narrowed(cause.field.as_deref().unwrap_or_default())?).err()?);
+            let way = cause.field.as_deref().unwrap_or_default();
+            let error = read(&reader.narrowed(way)?).err()?;
+            if !error.lies_within(way.split_terminator('.')) {
+                return None;
+            }
+            reading = Err(error);
         }
         let shows = reading.as_ref().ok().is_none_or(|read| is_loss && *read != message);
         shows.then_some(Counterexample { message, payload: Some(payload), message_type: None, reading })

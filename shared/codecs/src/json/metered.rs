@@ -23,6 +23,7 @@ const BYTES_PER_MEMBER: usize = 2;
 thread_local! {
     /// Not in the view, because the library also makes views from nothing but a name.
     static STEPS_LEFT: Cell<usize> = const { Cell::new(0) };
+    static STEPS_TAKEN: Cell<usize> = const { Cell::new(0) };
     static LEAST_STACK: Cell<usize> = const { Cell::new(0) };
     static ERROR_BYTES: Cell<usize> = const { Cell::new(0) };
     static NAME_WEIGHT: Cell<usize> = const { Cell::new(1) };
@@ -38,10 +39,17 @@ pub(super) fn within<T>(steps: usize, error_bytes: usize, name_weight: usize, ch
     LEAST_STACK.set(stacker::remaining_stack().unwrap_or(0).saturating_sub(CHECK_STACK_BYTES));
     ERROR_BYTES.set(error_bytes);
     NAME_WEIGHT.set(name_weight);
-    match catch_unwind(AssertUnwindSafe(check)) {
+    let result = catch_unwind(AssertUnwindSafe(check));
+    STEPS_TAKEN.set(STEPS_TAKEN.get().saturating_add(steps.saturating_sub(STEPS_LEFT.get())));
+    match result {
         Err(panic) if !panic.is::<Exhausted>() => resume_unwind(panic),
         result => result.ok(),
     }
+}
+
+/// Returns the steps of all checks on this thread since the last call.
+pub(super) fn take_count() -> usize {
+    STEPS_TAKEN.take()
 }
 
 /// Takes a step over so many bytes of text.

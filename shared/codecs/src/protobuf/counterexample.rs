@@ -1,10 +1,10 @@
 //! A Protobuf message with the fields of a cause, in its two readings.
 
-use super::decode::Decoder;
+use super::decode::{Decoder, missing_field};
 use super::encode::Encoder;
-use super::plan::{Count, Field, Kind, MessageId};
+use super::plan::{Count, Field, Kind, Message, MessageId};
 use super::{ProtobufCodec, example};
-use crate::counterexample::{Counterexample, printed};
+use crate::counterexample::{Counterexample, pay, printed};
 use crate::error::{CodecError, Result};
 use crate::example::Budget;
 use crate::limits::{Tally, children};
@@ -22,22 +22,25 @@ impl ProtobufCodec {
         budget.spend(self.plan.messages.len()).ok()?;
         let mut own = Budget::smallest();
         let made = self.reaching(&cause.probe, &mut own);
-        budget.spend(own.spent()).ok()?;
-        let (id, value) = made?;
+        pay(budget, own.spent());
+        let (id, fields, value) = made?;
         let mut encoder = Encoder { plan: &self.plan, out: Vec::new(), tally: Tally::default() };
         encoder.message(id, &Json::of(&value)).ok()?;
         let name = &self.plan.messages[id].name;
-        let (message, reading) = (self.reading(name, &encoder.out).ok()?, reader.reading(name, &encoder.out));
-        // Other names for the same values are no break.
-        let differs = |read: &Value| {
-            if cause.difference.is_some() { scalars(read) != scalars(&message) } else { *read != message }
+        let message = self.reading(name, &encoder.out).ok()?;
+        let mut reading = reader.reading(name, &encoder.out);
+        let shows = match reader.plan.message(name).map(|id| &reader.plan.messages[id]) {
+            // The reader lacks the type, which says nothing about one of its fields.
+            None => cause.site.member.is_none() || cause.site.owner.is_empty(),
+            Some(read) if fields.is_empty() => {
+                // The decoder names only the first required field that is missing.
+                let missing = read.fields.iter().find(|field| Some(&field.name) == cause.site.member.as_ref())?;
+                reading = reading.map_err(|_| missing_field(&missing.name));
+                missing.count == Count::Required && message.get(&missing.name).is_none() && reading.is_err()
+            }
+            Some(read) => fields.iter().any(|field| is_misread(field, &message, (read, &reading), cause)),
         };
-        reading.as_ref().ok().is_none_or(differs).then(|| Counterexample {
-            message,
-            payload: Some(encoder.out),
-            message_type: Some(name.clone()),
-            reading,
-        })
+        shows.then(|| Counterexample { message, payload: Some(encoder.out), message_type: Some(name.clone()), reading })
     }
 
     fn reading(&self, name: &str, payload: &[u8]) -> Result<Value> {
@@ -59,7 +62,7 @@ impl ProtobufCodec {
         })
     }
 
-    fn reaching(&self, probe: &Probe, budget: &mut Budget) -> Option<(MessageId, Value)> {
+    fn reaching(&self, probe: &Probe, budget: &mut Budget) -> Option<(MessageId, Vec<&Field>, Value)> {
         let mut names =
             probe.route.iter().filter_map(|step| if let Step::Member(name) = step { Some(name) } else { None });
         let (id, fields, wanted) = match *self.plan.types.get(&probe.type_name)? {
@@ -76,11 +79,23 @@ impl ProtobufCodec {
             }
         };
         let mut value = example::of(&self.plan, id, budget).ok()?;
-        for field in fields {
+        for field in &fields {
             let made = example::of_field(&self.plan, field, budget).ok()?;
             value.as_object_mut()?.insert(field.name.clone(), telling(field, made, wanted.clone()));
         }
-        Some((id, value))
+        Some((id, fields, value))
+    }
+}
+
+/// Whether a reader fails at this field of the writer, or gets another value from it.
+fn is_misread(field: &Field, message: &Value, (reader, reading): (&Message, &Result<Value>), cause: &Cause) -> bool {
+    let Some(partner) = reader.fields.iter().find(|other| other.number == field.number) else { return reading.is_ok() };
+    let written = &message[&field.name];
+    match reading {
+        Err(error) => error.lies_within([partner.name.as_str()]),
+        // Other names for the same values are no break.
+        Ok(read) if cause.difference.is_some() => scalars(&read[&partner.name]) != scalars(written),
+        Ok(read) => read[&partner.name] != *written || partner.name != field.name,
     }
 }
 

@@ -114,7 +114,7 @@ impl Decoder<'_> {
         if let Some(missing) =
             message.required.iter().find(|at| found.binary_search_by_key(*at, |(at, _)| *at).is_err())
         {
-            return Err(CodecError::new("a required field is missing").within(&message.fields[*missing].name));
+            return Err(missing_field(&message.fields[*missing].name));
         }
         let mut next = 0;
         for values in found.chunk_by(|one, other| one.0 == other.0) {
@@ -309,4 +309,8 @@ fn integer(of: Integer, bits: u64) -> Result<i128> {
 
 fn too_large(bits: u64, name: &str) -> CodecError {
     CodecError::new(format_args!("the bits {bits:#x} are too many for {name}"))
+}
+
+pub(super) fn missing_field(name: &str) -> CodecError {
+    CodecError::new("a required field is missing").within(name)
 }

@@ -5,7 +5,7 @@ use super::compat::{Side, trace};
 use super::findings::{self, Finding, Findings, TypePair};
 use super::model::{Field, Graph, NodeId, Record, SchemaKind};
 use super::outline::{kind_text, prop};
-use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
+use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, UNKNOWN_SYMBOL, brief};
 use crate::json_text::KeyOrder;
 use crate::{Budget, Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
 use std::collections::{HashMap, HashSet};
@@ -243,7 +243,9 @@ impl<'a> Walk<'a> {
         cause.sentence =
             format!("The enum {} {verb} {}, which {role} readers {effect}.", cause.name, brief(&missing.join(", ")));
         let fallback = reader.symbols.iter().find(|symbol| symbol.contains("UNKNOWN")).or(reader.symbols.first());
-        cause.edit = fallback.filter(|_| reader.default.is_none()).cloned().map(Edit::EnumDefault);
+        if reader.default.is_none() {
+            cause.edit = fallback.cloned().map(Edit::EnumDefault);
+        }
         Some(cause)
     }
 
@@ -315,8 +317,9 @@ impl<'a> Walk<'a> {
             return;
         }
         // That old readers take a new symbol for the default is what the default is for.
-        if let Some(cause) = self.missing_symbols(visit.pair).filter(|_| self.direction == Direction::Backward) {
-            return self.add(Cause { kind: "SYMBOL_READ_AS_DEFAULT", ..cause });
+        if let Some(cause) = self.missing_symbols(visit.pair) {
+            let kind = self.direction.arrange("SYMBOL_READ_AS_DEFAULT", UNKNOWN_SYMBOL).0;
+            return self.add(Cause { kind, ..cause });
         }
         let meaning = |props| {
             Some((
@@ -366,7 +369,9 @@ impl<'a> Walk<'a> {
             }
             self.bytes += path.len() + info.len();
         }
-        cause.edit = cause.edit.filter(|_| self.direction == Direction::Backward);
+        if self.direction == Direction::Forward {
+            cause.edit = None;
+        }
         self.bytes +=
             cause.sentence.len() + cause.field.as_ref().map_or(0, String::len) + way.len() * size_of::<Step>();
         self.found.push(cause);

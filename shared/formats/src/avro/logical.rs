@@ -18,15 +18,18 @@ pub(super) struct Logical<'a> {
 pub(super) fn valid(graph: &Graph, id: NodeId) -> Option<Logical<'_>> {
     let node = graph.node(id);
     let name = prop(&node.props, "logicalType")?.root().as_str()?;
+    let decimal = if name == "decimal" { decimal(&node.kind, &node.props) } else { None };
+    fits(graph, id, name)?.then_some(Logical { name, decimal })
+}
+
+/// Whether a node can have the logical type of this name. `None` if Avro does not know the name.
+pub(super) fn fits(graph: &Graph, id: NodeId, name: &str) -> Option<bool> {
+    let node = graph.node(id);
     let kind = &node.kind;
-    let decimal = match name {
-        "decimal" => Some(decimal(kind, &node.props)?),
-        _ => None,
-    };
     let primitive = |wanted: Primitive| matches!(kind, SchemaKind::Primitive(primitive) if *primitive == wanted);
     let fixed = |size: i32| matches!(kind, SchemaKind::Fixed(fixed) if fixed.size == size);
-    let valid = match name {
-        "decimal" => true,
+    Some(match name {
+        "decimal" => decimal(kind, &node.props).is_some(),
         "date" | "time-millis" => primitive(Primitive::Int),
         "time-micros"
         | "timestamp-millis"
@@ -40,9 +43,8 @@ pub(super) fn valid(graph: &Graph, id: NodeId) -> Option<Logical<'_>> {
         "big-decimal" => primitive(Primitive::Bytes),
         "map" => matches!(kind, SchemaKind::Array(items) if has_fields(graph, *items, ["key", "value"])),
         "variant" => is_variant(graph, id),
-        _ => false,
-    };
-    valid.then_some(Logical { name, decimal })
+        _ => return None,
+    })
 }
 
 fn prop<'a>(props: &'a Props, key: &str) -> Option<&'a crate::json_text::Json> {

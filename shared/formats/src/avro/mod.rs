@@ -13,7 +13,7 @@ mod findings;
 pub(crate) mod links;
 mod logical;
 mod model;
-mod name;
+pub(crate) mod name;
 pub(crate) mod name_tree;
 mod normalize;
 mod outline;

@@ -10,7 +10,7 @@ const TYPE_WORDS: [&str; 6] = ["record", "enum", "array", "map", "union", "fixed
 
 /// The name of a type with its namespace, if it has one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Name {
+pub(crate) struct Name {
     full: String,
     /// Where the name without its namespace begins.
     simple: usize,
@@ -18,7 +18,7 @@ pub(super) struct Name {
 
 impl Name {
     /// A dotted name has its own namespace, another name gets `space`. An empty namespace counts as missing.
-    pub(super) fn new(name: &str, space: Option<&str>) -> Self {
+    pub(crate) fn new(name: &str, space: Option<&str>) -> Self {
         let (space, simple) = match name.rsplit_once('.') {
             Some((own, simple)) => (own, simple),
             None => (space.unwrap_or_default(), name),
@@ -29,7 +29,7 @@ impl Name {
         Self { full: format!("{space}.{simple}"), simple: space.len() + 1 }
     }
 
-    pub(super) fn full(&self) -> &str {
+    pub(crate) fn full(&self) -> &str {
         &self.full
     }
 
@@ -37,7 +37,7 @@ impl Name {
         &self.full[self.simple..]
     }
 
-    pub(super) fn space(&self) -> Option<&str> {
+    pub(crate) fn space(&self) -> Option<&str> {
         (self.simple > 0).then(|| &self.full[..self.simple - 1])
     }
 

@@ -61,6 +61,11 @@ impl AvroSchema {
         super::outline::of(&self.inner.graph, self.inner.root)
     }
 
+    /// Whether Avro knows a logical type, and ignores it on this schema.
+    pub(crate) fn ignores_logical_type(&self, name: &str) -> bool {
+        super::logical::fits(&self.inner.graph, self.inner.root, name) == Some(false)
+    }
+
     pub(crate) fn field_at(&self, path: &str) -> Option<String> {
         super::outline::field_at(&self.inner.graph, self.inner.root, path)
     }

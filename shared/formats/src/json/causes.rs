@@ -1,14 +1,15 @@
 //! The causes of JSON Schema's differences. A path leads through `$ref` and ends at a combination, so it is followed in the
 //! documents of both versions, and then on to the keyword that has changed.
 
-use super::text;
+use super::suspicion::Suspicion;
+use super::written::{Node, documents};
 use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
-use crate::json_text::{Json, JsonKind, KeyOrder, Value};
-use crate::{Budget, Difference, NamedText};
-use std::collections::{HashSet, VecDeque};
+use crate::json_text::{JsonKind, KeyOrder, Value};
+use crate::{Budget, Difference, MAX_DIFFERENCES, NamedText};
+use std::collections::{HashMap, HashSet, VecDeque};
 
 const MAX_HOPS: usize = 16;
-const MAX_CHANGES: usize = 20;
+const MAX_CHANGES: usize = 200;
 const STEPS_PER_MEMBER: usize = 64;
 /// The keywords that allow or forbid no value.
 const NOTES: [&str; 10] = [
@@ -25,53 +26,13 @@ const NOTES: [&str; 10] = [
 ];
 const COMBINATIONS: [&str; 3] = ["allOf", "anyOf", "oneOf"];
 
-/// The schema itself first, which has no name.
-type Documents<'a> = [(Option<&'a str>, Json)];
-
-#[derive(Clone)]
-struct Node<'a> {
-    documents: &'a Documents<'a>,
-    document: usize,
-    pointer: String,
-    value: Option<Value<'a>>,
-}
-
-impl Node<'_> {
-    fn child(&self, key: &str) -> Self {
-        let value = self.value.and_then(|value| value.get(key).or_else(|| value.item(key.parse().ok()?)));
-        Self { pointer: format!("{}/{}", self.pointer, key.replace('~', "~0").replace('/', "~1")), value, ..*self }
-    }
-
-    fn target(&self) -> Option<Self> {
-        let reference = self.value?.get("$ref")?.as_str()?;
-        let (name, pointer) = reference.split_once('#').unwrap_or((reference, ""));
-        let named = |fits: &dyn Fn(&str) -> bool| self.documents.iter().position(|(other, _)| other.is_some_and(fits));
-        let document = if name.is_empty() {
-            self.document
-        } else {
-            named(&|other| other == name).or_else(|| named(&|other| other.ends_with(name.trim_start_matches('.'))))?
-        };
-        let root = Self { document, pointer: "#".to_owned(), value: Some(self.documents[document].1.root()), ..*self };
-        let found =
-            pointer.split('/').skip(1).fold(root, |node, key| node.child(&key.replace("~1", "/").replace("~0", "~")));
-        (found.value.is_some() && (pointer.is_empty() || pointer.starts_with('/'))).then_some(found)
-    }
-
-    fn resolved(&self) -> Self {
-        std::iter::successors(self.target(), Self::target).take(MAX_HOPS).last().unwrap_or_else(|| self.clone())
-    }
-
-    fn text(&self) -> Option<String> {
-        self.value.map(|value| value.to_text(KeyOrder::Kept))
-    }
-}
-
 /// The same place in both versions.
 #[derive(Clone)]
 struct Place<'a> {
     new: Node<'a>,
     old: Node<'a>,
     route: Vec<Step>,
+    direction: Direction,
 }
 
 /// A keyword or property that differs.
@@ -83,6 +44,7 @@ struct Change<'a> {
     edit: Option<Edit>,
     /// A property that is removed beside a new one.
     removed: Option<&'a str>,
+    suspicion: Suspicion,
 }
 
 impl<'a> Place<'a> {
@@ -91,11 +53,37 @@ impl<'a> Place<'a> {
             new: self.new.child(key),
             old: self.old.child(key),
             route: self.route.iter().cloned().chain(step).collect(),
+            direction: self.direction,
         }
     }
 
     fn resolved(&self) -> Self {
-        Self { new: self.new.resolved(), old: self.old.resolved(), route: self.route.clone() }
+        Self { new: self.new.resolved(), old: self.old.resolved(), route: self.route.clone(), ..*self }
+    }
+
+    /// Follows each `$ref`, unless the keyword stands beside it.
+    fn resolved_for(&self, keyword: &str) -> Self {
+        let [new, old] =
+            [&self.new, &self.old].map(|node| if node.get(keyword).is_some() { node.clone() } else { node.resolved() });
+        Self { new, old, route: self.route.clone(), ..*self }
+    }
+
+    /// Pairs the branches of a combination: equal ones wherever they stand, and then the others by their type and order.
+    fn branches(&self) -> Vec<Self> {
+        let [mut new, mut old] = [&self.new, &self.old]
+            .map(|list| list.value.into_iter().flat_map(Value::items).enumerate().collect::<Vec<_>>());
+        let mut pairs = take_pairs(&mut new, &mut old, |branch| Some(branch.to_text(KeyOrder::Kept)));
+        pairs.extend(take_pairs(&mut new, &mut old, |branch| Some(branch.get("type")?.to_text(KeyOrder::Kept))));
+        if new.len() == old.len() {
+            pairs.extend(new.iter().zip(&old).map(|(new, old)| (new.0, old.0)));
+        }
+        let place = |(new, old): (usize, usize)| Self {
+            new: self.new.child(&new.to_string()),
+            old: self.old.child(&old.to_string()),
+            route: self.route.clone(),
+            ..*self
+        };
+        pairs.into_iter().map(place).collect()
     }
 
     fn both_are(&self, kind: JsonKind) -> bool {
@@ -121,22 +109,28 @@ impl<'a> Place<'a> {
     /// Follows a path as far as both versions have a subschema, and returns the rest.
     fn follow<'p>(mut self, mut path: &'p [&'p str]) -> (Self, &'p [&'p str]) {
         loop {
-            self = self.resolved();
+            let Some(first) = path.first() else { return (self, path) };
+            if !COMBINATIONS.contains(first) {
+                self = self.resolved_for(first);
+            }
             let (next, rest) = match path {
                 ["properties", name, rest @ ..] => (self.property(name), rest),
-                [keyword, index, rest @ ..] if index.parse::<usize>().is_ok() && *keyword != "required" => {
-                    let (list, is_combination) = (self.child(keyword, None), COMBINATIONS.contains(keyword));
-                    // The model has combinations that no text has, as for a list of types.
-                    let is_made_up = is_combination && list.new.value.or(list.old.value).is_none();
-                    (
-                        if is_made_up {
-                            self.clone()
-                        } else {
-                            list.child(index, index.parse().ok().filter(|_| !is_combination).map(Step::Item))
-                        },
-                        rest,
-                    )
+                // The model orders branches in its own way, and has combinations that no text has, as for a list of types.
+                [keyword, _, rest @ ..] if COMBINATIONS.contains(keyword) => {
+                    let here = self.resolved_for(keyword);
+                    if here.new.get(keyword).or(here.old.get(keyword)).is_some() {
+                        return (here, &path[..1]);
+                    }
+                    (self.clone(), rest)
                 }
+                ["items" | "prefixItems", index, rest @ ..] if index.parse::<usize>().is_ok() => {
+                    let keyword = if self.new.get("prefixItems").is_some() { "prefixItems" } else { "items" };
+                    (self.child(keyword, None).child(index, index.parse().ok().map(Step::Item)), rest)
+                }
+                [keyword @ ("patternProperties" | "dependencies" | "dependentSchemas"), name, rest @ ..] => {
+                    (self.child(keyword, None).child(name, None), rest)
+                }
+                ["additionalItems", rest @ ..] => (self.child("additionalItems", None), rest),
                 [keyword @ ("items" | "additionalProperties"), rest @ ..] => {
                     (self.child(keyword, Some(step_into(keyword))), rest)
                 }
@@ -166,7 +160,15 @@ impl<'a> Place<'a> {
                 _ => return None,
             };
         let removed = edit.as_ref().and_then(|_| self.removed_property());
-        Some(Change { place, keyword: "properties", clause: clause.to_owned(), edit, removed })
+        let (reader, writer) = self.direction.arrange(&self.new, &self.old);
+        let is_closed = |node: &Node<'_>| node.get("additionalProperties").and_then(Value::as_bool) == Some(false);
+        let suspicion = match self.direction.arrange(place.new.value, place.old.value) {
+            _ if requires(reader) && !requires(writer) => Suspicion::Likely,
+            (None, Some(_)) => Suspicion::likely_if(is_closed(reader)),
+            (Some(_), None) if !is_closed(writer) => Suspicion::Possible,
+            _ => Suspicion::Harmless,
+        };
+        Some(Change { place, keyword: "properties", clause: clause.to_owned(), edit, removed, suspicion })
     }
 
     fn removed_property(&self) -> Option<&'a str> {
@@ -181,7 +183,8 @@ impl<'a> Place<'a> {
             (Some(old), None) => format!("loses \"{keyword}\": {}", brief(&old)),
             (None, new) => format!("gains \"{keyword}\": {}", brief(&new?)),
         };
-        Some(Change { place: self, keyword, clause, edit: None, removed: None })
+        let suspicion = Suspicion::of_keyword(keyword, self.direction.arrange(self.new.value, self.old.value));
+        Some(Change { place: self, keyword, clause, edit: None, removed: None, suspicion })
     }
 
     /// Adds the changes of one keyword to `found`, and returns the subschemas that both versions have in it.
@@ -206,8 +209,21 @@ impl<'a> Place<'a> {
             "items" | "additionalProperties" if child.both_are(JsonKind::Object) => {
                 return vec![self.child(keyword, Some(step_into(keyword)))];
             }
-            _ if COMBINATIONS.contains(&keyword) && new_items.len() == old_items.len() => {
-                return (0..new_items.len()).map(|at| child.child(&at.to_string(), None)).collect();
+            "items" | "prefixItems" if child.both_are(JsonKind::Array) && new_items.len() == old_items.len() => {
+                return (0..new_items.len()).map(|at| child.child(&at.to_string(), Some(Step::Item(at)))).collect();
+            }
+            "patternProperties" | "dependentSchemas" if child.both_are(JsonKind::Object) => {
+                return child.keys().into_iter().map(|name| child.child(name, None)).collect();
+            }
+            "$ref" | "$dynamicRef" if self.new.target().and(self.old.target()).is_some() => {
+                return vec![self.resolved()];
+            }
+            _ if COMBINATIONS.contains(&keyword) => {
+                let branches = child.branches();
+                if new_items.len() != old_items.len() {
+                    found.extend(child.keyword_change(keyword));
+                }
+                return branches;
             }
             _ if NOTES.contains(&keyword) => {}
             _ => found.extend(child.keyword_change(keyword)),
@@ -217,9 +233,15 @@ impl<'a> Place<'a> {
 
     /// Returns the first changes at and below this place, the nearest first.
     fn changes(&self, budget: &mut Budget) -> Vec<Change<'a>> {
-        let (mut waiting, mut seen, mut found) = (VecDeque::from([self.clone()]), HashSet::new(), Vec::new());
-        while let Some(place) = waiting.pop_front().filter(|_| found.len() < MAX_CHANGES) {
-            let place = place.resolved();
+        let mut waiting = VecDeque::from([self.clone()]);
+        let mut seen = HashSet::new();
+        let mut found = Vec::new();
+        while found.len() < MAX_CHANGES
+            && let Some(mut place) = waiting.pop_front()
+        {
+            if place.new.get("$ref").is_some() != place.old.get("$ref").is_some() {
+                place = place.resolved();
+            }
             if !seen.insert([&place.new, &place.old].map(|node| (node.document, node.value.map(Value::id)))) {
                 continue;
             }
@@ -237,33 +259,52 @@ impl<'a> Place<'a> {
         found
     }
 
-    /// Returns the change that a difference with the rest of a path means.
-    fn meant(&self, kind: &str, rest: &[&str], budget: &mut Budget) -> Option<Change<'a>> {
+    /// Returns the change that the rest of the path of a difference names.
+    fn named(&self, kind: &str, rest: &[&str]) -> Option<Change<'a>> {
         if let ["properties" | "required", name, ..] = rest {
             return self.property_change(name).or_else(|| self.property(name).keyword_change("schema"));
         }
-        let keyword = rest.first().copied().or(kind.starts_with("TYPE_").then_some("type"));
-        if let Some(keyword) = self.keys().into_iter().find(|one| Some(*one) == keyword && !COMBINATIONS.contains(one))
-            && let Some(change) = self.child(keyword, None).keyword_change(keyword)
-        {
-            return Some(change);
-        }
-        let changes = self.changes(budget);
-        let mut names: Vec<_> = changes.iter().map(|one| dotted(&one.place.route)).collect();
-        names.sort();
-        names.dedup();
-        if names.len() > 1 {
-            names.retain(|name| !name.is_empty());
-            return Some(Change {
-                place: self.clone(),
-                keyword: "",
-                clause: format!("changes in several places, among them {}", brief(&names.join(", "))),
-                edit: None,
-                removed: None,
-            });
-        }
-        changes.into_iter().min_by_key(|one| one.keyword != "type")
+        let wanted = rest.first().copied().or(kind.starts_with("TYPE_").then_some("type"))?;
+        let place = self.resolved_for(wanted);
+        let keyword = place.keys().into_iter().find(|one| *one == wanted && !COMBINATIONS.contains(one))?;
+        place.child(keyword, None).keyword_change(keyword)
     }
+
+    /// Returns the changes at and below this place that are most likely to blame, one for each property.
+    fn suspects(&self, budget: &mut Budget) -> Vec<Change<'a>> {
+        let mut changes = self.changes(budget);
+        let highest = changes.iter().map(|one| one.suspicion).max();
+        changes.sort_by_key(|one| one.keyword != "type");
+        let mut seen = HashSet::new();
+        changes.retain(|one| Some(one.suspicion) == highest && seen.insert(dotted(&one.place.route)));
+        if highest == Some(Suspicion::Harmless) {
+            changes.truncate(1);
+        }
+        changes
+    }
+
+    fn site(&self) -> Site {
+        let reference = self.new.documents.get(self.new.document).and_then(|document| document.name);
+        Site { reference: reference.map(str::to_owned), owner: self.new.pointer.clone(), member: None }
+    }
+}
+
+/// Removes the branches that have equal keys from both lists, and returns their positions.
+fn take_pairs(
+    new: &mut Vec<(usize, Value<'_>)>,
+    old: &mut Vec<(usize, Value<'_>)>,
+    key: fn(Value<'_>) -> Option<String>,
+) -> Vec<(usize, usize)> {
+    let mut by_key = HashMap::<_, Vec<_>>::new();
+    for (key, at) in old.iter().rev().filter_map(|&(at, branch)| Some((key(branch)?, at))) {
+        by_key.entry(key).or_default().push(at);
+    }
+    let pairs: Vec<_> =
+        new.iter().filter_map(|&(at, branch)| Some((at, by_key.get_mut(&key(branch)?)?.pop()?))).collect();
+    let (taken_new, taken_old): (HashSet<_>, HashSet<_>) = pairs.iter().copied().unzip();
+    new.retain(|(at, _)| !taken_new.contains(at));
+    old.retain(|(at, _)| !taken_old.contains(at));
+    pairs
 }
 
 fn step_into(keyword: &str) -> Step {
@@ -276,11 +317,6 @@ fn dotted(route: &[Step]) -> String {
         .filter_map(|step| if let Step::Member(name) = step { Some(name.as_str()) } else { None })
         .collect::<Vec<_>>()
         .join(".")
-}
-
-fn documents<'a>((own, references): (&str, &'a [NamedText])) -> Vec<(Option<&'a str>, Json)> {
-    let texts = std::iter::once((None, own)).chain(references.iter().map(|one| (Some(&*one.name), &*one.text)));
-    texts.map_while(|(name, source)| Some((name, text::read(source).ok()?))).collect()
 }
 
 /// A path does not escape the slash in a name such as `app.io/owner`.
@@ -305,10 +341,6 @@ fn steps<'p>(path: &'p str, slashed: &HashSet<&str>) -> Vec<&'p str> {
     all
 }
 
-fn root<'a>(documents: &'a Documents<'a>) -> Node<'a> {
-    Node { documents, document: 0, pointer: "#".to_owned(), value: documents.first().map(|(_, json)| json.root()) }
-}
-
 pub(crate) fn of(
     new: (&str, &[NamedText]),
     old: (&str, &[NamedText]),
@@ -320,24 +352,24 @@ pub(crate) fn of(
         return Vec::new();
     }
     let (new, old) = (documents(new), documents(old));
-    let slashed = slashed_names(new.iter().chain(&old).map(|(_, json)| json.root()).collect());
-    let top = Place { new: root(&new), old: root(&old), route: Vec::new() };
+    let slashed = slashed_names(new.iter().chain(&old).map(|document| document.json.root()).collect());
+    let top = Place { new: Node::root(&new, 0), old: Node::root(&old, 0), route: Vec::new(), direction };
     let explained = |difference: &Difference| {
         let plain = Cause::plain(difference, direction);
         let path = steps(&difference.path, &slashed);
         if !difference.info.is_empty() || budget.spend(path.len() * (STEPS_PER_MEMBER + difference.path.len())).is_err()
         {
-            return plain;
+            return vec![plain];
         }
         let (place, rest) = top.clone().follow(&path);
-        match place.meant(plain.kind, rest, budget) {
-            Some(change) => described(change, plain, direction),
-            None => {
-                Cause { name: dotted(&place.route), probe: Probe { route: place.route, ..Probe::default() }, ..plain }
-            }
+        let changes = place.named(plain.kind, rest).map_or_else(|| place.suspects(budget), |change| vec![change]);
+        if changes.is_empty() {
+            let probe = Probe { route: place.route.clone(), ..Probe::default() };
+            return vec![Cause { name: dotted(&place.route), site: place.site(), probe, ..plain }];
         }
+        changes.into_iter().map(|change| described(change, plain.clone(), direction)).collect()
     };
-    differences.iter().map(explained).collect()
+    differences.iter().flat_map(explained).take(MAX_DIFFERENCES).collect()
 }
 
 fn described(Change { place, clause, edit, removed, .. }: Change<'_>, plain: Cause, direction: Direction) -> Cause {
@@ -357,11 +389,7 @@ fn described(Change { place, clause, edit, removed, .. }: Change<'_>, plain: Cau
         name,
         edit,
         doubt: removed.map(|old| format!("the new property may replace {}, whose values it does not get", brief(old))),
-        site: Site {
-            reference: place.new.documents[place.new.document].0.map(str::to_owned),
-            owner: place.new.pointer,
-            member: None,
-        },
+        site: place.site(),
         probe: Probe { route: place.route, ..Probe::default() },
         ..plain
     }

@@ -37,10 +37,12 @@ mod references;
 mod scalars;
 mod schema;
 mod subschemas;
+mod suspicion;
 mod tags;
 mod text;
 mod tolerance;
 mod uri;
+mod written;
 
 pub use checker::MAX_PAIRS;
 pub use schema::JsonSchema;

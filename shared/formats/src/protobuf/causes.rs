@@ -3,7 +3,7 @@
 
 use super::difference_kind::ProtobufDifferenceKind as Kind;
 use super::{outline, parse};
-use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
+use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, UNKNOWN_SYMBOL, brief};
 use crate::difference::AnyDifferenceKind;
 use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::{Difference, MAX_DIFFERENCES, NamedText};
@@ -158,6 +158,9 @@ fn unfit_value(reader: &Declaration, writer: &Declaration) -> Option<&'static st
         ("uint32", "int32") | ("fixed32", "sfixed32") => Some("4294967295"),
         ("uint64", "int64") | ("fixed64", "sfixed64") => Some("\"18446744073709551615\""),
         ("int32" | "int64" | "uint32" | "uint64", "bool") => Some("2"),
+        // The only named type that shares an encoding with these is an enum, which has 32 bits.
+        ("int64" | "uint64", name) if name.contains(char::is_uppercase) => Some("\"4294967301\""),
+        (name, "bool") if name.contains(char::is_uppercase) => Some("2"),
         ("bytes", "string") => Some("\"/w==\""),
         _ => None,
     }
@@ -283,7 +286,14 @@ impl Pair<'_> {
                 })
             }
         };
-        self.old.numbered.iter().filter_map(loss).collect()
+        self.old.numbered.iter().filter_map(loss).chain(self.unknown_symbol()).collect()
+    }
+
+    fn unknown_symbol(self) -> Option<Cause> {
+        let (reader, writer) = self.direction.arrange(self.new, self.old);
+        let is_unknown = |number| !reader.numbered.contains_key(number);
+        let lacks_one = writer.outline.head.kind == "enum" && writer.numbered.keys().any(is_unknown);
+        lacks_one.then(|| Cause { kind: UNKNOWN_SYMBOL, ..Cause::default() })
     }
 
     fn narrowing(self, number: i32, (reader, writer): (&Declaration, &Declaration)) -> Option<Cause> {
@@ -292,6 +302,11 @@ impl Pair<'_> {
                 kind: "REPEATED_READ_AS_SINGLE",
                 ..self.type_change(number, ", so a reader keeps one value at most")
             });
+        }
+        if reader.kind.starts_with("required ") && !writer.kind.starts_with("required ") {
+            let mut cause = self.type_change(number, ", so a reader refuses a message without it");
+            cause.probe.route.clear();
+            return Some(Cause { kind: "REQUIRED_BY_READER", ..cause });
         }
         let defaults = [reader, writer].map(|field| field.attributes.get("default"));
         // Normalization spells a number anew.

@@ -2,7 +2,7 @@
 
 use super::{links, pairing};
 use crate::avro::causes::{OldName, OldNames};
-use crate::cause::{Cause, Direction};
+use crate::cause::{Cause, Direction, UNKNOWN_SYMBOL};
 use crate::{Budget, Difference, NamedText, Schema, SchemaType, avro::AvroSchema, json, protobuf};
 use std::collections::HashSet;
 
@@ -19,6 +19,8 @@ pub struct Causes {
     pub breaks: Vec<Cause>,
     /// The compatible changes after which a value reads differently or vanishes.
     pub losses: Vec<Cause>,
+    /// Whether the reader lacks a symbol of an enum that provides for this. That is no mistake, but it decides the order of upgrades.
+    pub has_unknown_symbols: bool,
 }
 
 /// Explains the `differences` that a check has found in one direction.
@@ -42,6 +44,8 @@ pub fn causes(
         }
         _ => Vec::new(),
     };
+    let has_unknown_symbols = all.iter().any(|one| one.kind == UNKNOWN_SYMBOL);
+    all.retain(|one| one.kind != UNKNOWN_SYMBOL);
     let mut seen = HashSet::new();
     // A definition of JSON Schema has another name at each use.
     let detail = |one: &Cause| (!one.site.owner.starts_with('#')).then(|| one.sentence.clone());
@@ -52,7 +56,7 @@ pub fn causes(
     }
     let broken: HashSet<_> = breaks.iter().map(|one| &one.site).collect();
     losses.retain(|one| !broken.contains(&one.site));
-    Causes { breaks, losses }
+    Causes { breaks, losses, has_unknown_symbols }
 }
 
 /// A field that has become optional or wider under its new name counts as renamed, too.

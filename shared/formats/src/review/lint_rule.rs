@@ -28,6 +28,8 @@ pub enum LintRule {
     RpcChanged,
     /// A file of Protobuf gets another package.
     PackageChanged,
+    /// A `default` or `logicalType` of Avro stands where it has no effect.
+    IneffectiveAttribute,
 }
 
 /// A place that breaks a rule.

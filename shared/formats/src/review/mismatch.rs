@@ -30,11 +30,20 @@ pub fn mismatch(
     let found = |distance, text: &str| Mismatch { distance, text: text.to_owned() };
     if sent.schema_type() != stored.schema_type() {
         let (own, other) = (stored.schema_type().name(), sent.schema_type().name());
-        return found(usize::MAX, &format!("is {own} and the request is {other}; use the serializer for {own}"));
+        return found(
+            usize::MAX,
+            &format!("is {own} and the request is {other}; use the serializer for {own}, or send that schemaType"),
+        );
     }
     let is_equal = sent.equality_text() == stored.equality_text();
     let is_inlined = sent.schema_type() == SchemaType::Avro && sent_references.is_empty();
     if (is_equal || sent.text() == stored.text()) && sent_references != references && !is_inlined {
+        if sent_references.len() == references.len() && sent_references.iter().all(|one| references.contains(one)) {
+            return found(
+                1,
+                "has its references in another order; register the schema with --normalize, and set normalize.schemas=true in the producer",
+            );
+        }
         let changes = reference_changes(references, sent_references).join(", ");
         return found(
             1,
@@ -66,10 +75,10 @@ pub fn mismatch(
         return found(usize::MAX, &format!("has another text; {REGISTER}"));
     };
     let changes = first_changes(&old, &new, CHANGE_BYTES);
-    if changes.count == 0 && sent_normal.text() == normal.text() {
+    if sent_normal.text() == normal.text() {
         return found(
             1,
-            "differs only in spelling or order; register the schema with --normalize, and set normalize.schemas=true in the producer",
+            "differs only in spelling or order, and was not normalized; register the schema with --normalize, and set normalize.schemas=true in the producer",
         );
     }
     by_changes(&changes.changes, changes.count, &setting)

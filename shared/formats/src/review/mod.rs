@@ -1,4 +1,4 @@
-//! Schemas for people who review them: outlines, changes by field, lints, remedies. No answer of the registry depends on this.
+//! Schemas for people who review them: outlines, changes by field, lints, causes. No answer of the registry depends on this.
 //!
 //! ```
 //! use registrar_formats::{Strictness, parse, review};
@@ -14,6 +14,7 @@
 mod causes;
 mod changes;
 mod field_tree;
+mod ineffective;
 mod inspect;
 mod lint;
 mod lint_rule;
@@ -21,6 +22,7 @@ mod mismatch;
 mod normal_form;
 mod pairing;
 mod remedy;
+
 mod wire_lint;
 
 pub use crate::cause::{Cause, Direction, Edit, Probe, Site, Step};
@@ -28,9 +30,11 @@ pub use crate::outline::{Declaration, Facts, Links, Outline, SubschemaRole, Type
 pub use causes::{ADVICE_STEPS, Causes, Version, causes};
 pub use changes::{Change, FirstChanges, changes, first_changes};
 pub use field_tree::{TreeRow, field_tree};
+pub use ineffective::ineffective_attributes;
 pub use inspect::{Fingerprints, field_at, fingerprints, links, outline};
 pub use lint::lint;
 pub use lint_rule::{Lint, LintRule};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
+
 pub use remedy::remedy;

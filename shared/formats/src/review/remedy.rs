@@ -7,7 +7,8 @@ use crate::protobuf::difference_kind::ProtobufDifferenceKind;
 
 use crate::cause::Direction;
 
-/// Returns a sentence about a new version without this difference. `None` if the check itself failed.
+/// Returns a sentence about a new version without this difference. It regards only one direction and one earlier
+/// version, so a whole check may still refuse that. `None` if the check itself failed.
 pub fn remedy(difference: &Difference, direction: Direction) -> Option<String> {
     Some(match (difference.kind.0, direction) {
         (AnyDifferenceKind::Avro(kind), _) => advice::accepts(&avro(kind, &difference.info, direction)),

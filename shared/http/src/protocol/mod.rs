@@ -24,3 +24,4 @@ pub(crate) mod response_headers;
 pub(crate) mod response_limit;
 pub(crate) mod shape;
 pub(crate) mod state_headers;
+pub(crate) mod warnings;

@@ -274,15 +274,17 @@ impl HttpService {
             parts.uri = uri;
             return self.reply_anew(&parts, watch).await;
         }
-        match (outcome, &routed, sender.get()) {
-            (Ok(reply), ..) => reply,
+        let refused = match (outcome, &routed, sender.get()) {
+            (Ok(reply), ..) => return reply,
             (Err(failure @ Failure::Registry(_)), Ok(routed), Some(sender)) => {
                 let refusal = self.refusal(failure, route);
                 self.note_refusal(routed, (parts, &body), sender.as_ref().map(|sender| &sender.principal), &refusal);
                 Reply::error(parts, refusal)
             }
             (Err(failure), ..) => self.refuse(parts, failure, route),
-        }
+        };
+        let registers = sender.get().is_some() && route.is_some_and(|route| route.about.id == "registerSchema");
+        if registers { refused.warning(crate::protocol::warnings::about_envelope(&body)) } else { refused }
     }
 
     /// Responds to a held request as to one that has just arrived, since its caller may have lost key or permissions meanwhile.

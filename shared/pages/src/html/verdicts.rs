@@ -74,9 +74,9 @@ pub(crate) fn messages(page: &Page<'_>, texts: &[String]) -> Markup {
 
 fn promise(page: &Page<'_>, subject: &Subject, comparison: &Comparison, level: Level) -> Markup {
     let promise = match (level.checks_backward(), level.checks_forward()) {
-        (true, true) => "Each reads the data of the other. Upgrade in any order.",
-        (true, false) => "The new schema reads old data. Upgrade consumers first.",
-        (false, true) => "Old readers read new data. Upgrade producers first.",
+        (true, true) => "Each reads the data of the other.",
+        (true, false) => "The new schema reads old data.",
+        (false, true) => "Old readers read new data.",
         (false, false) => {
             return html! {
                 "Nothing is compared."
@@ -87,6 +87,7 @@ fn promise(page: &Page<'_>, subject: &Subject, comparison: &Comparison, level: L
         @if comparison.compared.is_empty() { "No version is compared." } @else {
             @if !comparison.skipped.is_empty() { "Compared with " (versions(page, subject, &comparison.compared)) ". " }
             (promise)
+            @if let Some(order) = comparison.safety.order() { " " (order.sentence()) }
         }
     }
 }

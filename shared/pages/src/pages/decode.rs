@@ -94,7 +94,7 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
     page.visit.admit(usize::MAX).await;
     let message = bytes(fields.text("message"), fields.text("format"))?;
     let header = fields.given("header").map(|text| bytes(text, fields.text("format"))).transpose()?;
-    let guess = registrar_codecs::guess(&message).filter(|_| header.is_none() && fields.given("id").is_none());
+    let guess = if header.is_none() && fields.given("id").is_none() { registrar_codecs::guess(&message) } else { None };
     let guessed = |error: PageError| match &guess {
         Some(guess) => PageError { message: format!("{}; {guess}", error.message), ..error },
         None => error,
@@ -118,7 +118,14 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
         (page.api.codec(&context, &content).await?, JsonOptions::default(), Vec::new());
     options.avro_json = (fields.text("avro") == "standard").then_some(AvroJson::Standard);
     (options.iso_times, options.zero_values) = (fields.text("times") == "iso", fields.text("zeros") == "shown");
-    let decoded = codec.decode_text(frame, None, options, &mut json).map_err(PageError::unfit)?;
+    let decoded = codec.decode_text(frame, None, options, &mut json).map_err(|error| {
+        let cause = if registrar_codecs::has_replaced_bytes(&message) {
+            "; the message was probably damaged by a conversion to UTF-8 text"
+        } else {
+            ""
+        };
+        PageError::unfit(format!("{error}{cause}"))
+    })?;
     Ok(html! {
         h2 { "Content" }
         p {

@@ -181,8 +181,8 @@ async fn references(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -
 }
 
 async fn by_level(page: &Page<'_>, question: Question<'_>) -> Result<Markup, PageError> {
-    let with_one = Comparison::of(page.api, question, Level::Full).await?;
-    let with_all = Comparison::of(page.api, question, Level::FullTransitive).await?;
+    let with_one = Comparison::of(page, question, Level::Full).await?;
+    let with_all = Comparison::of(page, question, Level::FullTransitive).await?;
     let row = |&level: &Level| {
         let is_in_force = question.summary.compatibility_level.as_deref() == Some(level.name());
         let comparison = if level.is_transitive() { &with_all } else { &with_one };

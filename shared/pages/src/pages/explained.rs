@@ -2,13 +2,17 @@
 
 use super::difference;
 use crate::api::answers::{Content, Summary};
+use crate::api::name_of;
 use crate::comparison::{CheckRules, Comparison, Question, Verdict};
 use crate::error::PageError;
 use crate::html::{changes, code, verdicts};
 use crate::page::Page;
 use maud::{Markup, html};
-use registrar_explain::{Explanation, Version, affected};
+use registrar_api::SchemaReference;
+use registrar_client::calls;
+use registrar_explain::{Advice, Advised, Explanation, SettingPlace, Situation, Version, affected, for_caller};
 use registrar_formats::Budget;
+use serde_json::json;
 
 use registrar_model::{Level, Subject};
 
@@ -26,11 +30,15 @@ pub(super) async fn changes(
 ) -> Result<Markup, PageError> {
     let config = difference::config(page, &summary.subject).await?.unwrap_or_default();
     let rules = CheckRules { validates_fields: false, ..difference::rules(page, &config) };
-    let level = config["compatibilityLevel"].as_str().and_then(Level::parse).filter(|_| rules.group.is_none());
-    let (Some(level), Some(&follows)) = (level, summary.versions.last()) else { return Ok(Markup::default()) };
+    let level = config["compatibilityLevel"].as_str().and_then(Level::parse);
+    let (Some(level), Some(&follows), None) = (level, summary.versions.last(), rules.group) else {
+        return Ok(Markup::default());
+    };
     let question = Question { schema, metadata: None, summary, follows, rules };
-    let comparison = Comparison::of(page.api, question, level).await?;
-    let advice = advice(page, question, level, &content.schema, &comparison).await?;
+    let mut comparison = Comparison::of(page, question, level).await?;
+    let advice = advice(page, question, level, content, &comparison).await?;
+    comparison.name_remedies(&advice);
+    let advice = advice.lines();
     Ok(html! {
         @if let Verdict::Incompatible(obstacles) = comparison.verdict(level) {
             h2 { "What " (level.name()) " would accept" }
@@ -57,33 +65,47 @@ async fn advice(
     page: &Page<'_>,
     question: Question<'_>,
     level: Level,
-    text: &str,
+    content: &Content,
     comparison: &Comparison,
-) -> Result<Vec<String>, PageError> {
-    let counts = |one: &&Explanation| one.direction.arrange(level.checks_backward(), level.checks_forward()).0;
-    let explanations: Vec<_> = comparison.breaks.iter().filter(counts).chain(&comparison.losses).collect();
-    if explanations.is_empty() {
-        return Ok(Vec::new());
+) -> Result<Advised, PageError> {
+    if comparison.losses.is_empty() && !matches!(comparison.verdict(level), Verdict::Incompatible(_)) {
+        return Ok(Advised::default());
     }
     let (subject, mut budget, mut earlier) = (&question.summary.subject, Budget::new(ADVICE_STEPS), Vec::new());
     let regarded = if level.is_transitive() { &question.summary.versions } else { &comparison.compared };
     for &version in regarded.iter().rev() {
         match page.api.parsed_within(&mut budget, &page.api.version(subject, version).await?).await {
             Ok(old) if regarded.len() <= MAX_VERSIONS => earlier.push(old),
-            _ => return Ok(vec!["This page cannot read all versions; registrar check looks for a fix.".to_owned()]),
+            _ => {
+                let note =
+                    Advice::Note("This page cannot read all versions; registrar check looks for a fix.".to_owned());
+                return Ok(Advised { ways_out: vec![note], ..Advised::default() });
+            }
         }
     }
-    let (policy, protobuf, subject) =
-        (question.rules.policy, page.visit.settings().protobuf_rules, &subject.to_string());
+    let place = SettingPlace::Subject(subject.to_string());
+    let situation = Situation {
+        level: place.clone(),
+        policy: place,
+        subject: Some(subject.to_string()),
+        file: "FILE".to_owned(),
+        flags: Vec::new(),
+    };
     let asked = registrar_explain::Question {
         new: question.schema,
-        text: Some(text),
+        text: &content.schema,
+        is_as_written: true,
         earlier: &earlier,
         level,
-        policy,
-        protobuf,
-        subject,
-        file: "FILE",
+        policy: question.rules.policy,
+        protobuf: page.visit.settings().protobuf_rules,
+        renames: &[],
+        situation: &situation,
     };
-    Ok(asked.advice(&explanations).lines())
+    let mut advice = asked.advice();
+    let references: Vec<_> = content.references.iter().map(SchemaReference::from).collect();
+    let body = json!({"schemaType": content.schema_type.name(), "references": references, "metadata": content.metadata, "ruleSet": content.rule_set, "pending": {"permittedWriter": true}});
+    advice.confirm(&page.api, &calls::rules::validate(name_of(subject), body)).await?;
+    for_caller(&page.api, &[], &mut advice.ways_out).await?;
+    Ok(advice)
 }

@@ -14,6 +14,7 @@ use maud::{Markup, html};
 use registrar_api::{Refusals, RefusedRequest};
 use registrar_client::calls;
 use registrar_explain::missing::Lookup;
+use registrar_explain::{Advice, for_caller};
 use registrar_model::Subject;
 
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
@@ -51,8 +52,15 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
         return Ok(html! { (head) p { "Its schema type is unknown." } });
     };
     let causes = async {
-        if refused.is_miss() {
-            return Ok(verdicts::messages(page, &lookup.explain(&page.api.through_alias()).await?));
+        let api = page.api.through_alias();
+        let mut advice = if refused.is_miss() {
+            lookup.explain(&api).await?
+        } else {
+            Vec::from_iter(lookup.usual_mistake(&api).await?)
+        };
+        if !advice.is_empty() {
+            for_caller(&api, &[], &mut advice).await?;
+            return Ok(verdicts::messages(page, &advice.iter().flat_map(Advice::lines).collect::<Vec<_>>()));
         }
         let schema = page.api.comparable(subject.context(), &content).await?;
         explained::changes(page, &page.api.through_alias().summary(subject).await?, &content, &schema).await

@@ -60,10 +60,13 @@ impl Rules {
         let forward_messages = forward.iter().map(|difference| difference.message("old", "new"));
         let backward_messages = backward.iter().map(|difference| difference.message("new", "old"));
         let messages = forward_messages.chain(backward_messages).chain(trailers).collect();
-        let advice = self.advice.then(|| self.advice(new, old, &forward, &backward)).flatten();
+        // What cures one difference may fail in the other direction or with another version, and the server tries no edits.
+        let knows_cure = matches!(self.level, Level::Backward | Level::Forward);
+        let advice = if self.advice && knows_cure { self.advice(new, old, &forward, &backward) } else { None };
         let (direction, first) =
             if backward.is_empty() { (Direction::Forward, &forward) } else { (Direction::Backward, &backward) };
-        let cause = (self.advice && !first.is_empty()).then(|| first_cause(new, old, direction, first)).flatten();
+        let cause =
+            (self.advice && !first.is_empty()).then(|| first_cause(new, old, direction, first, knows_cure)).flatten();
         Ok(Conflict { messages, advice, cause })
     }
 
@@ -77,15 +80,20 @@ impl Rules {
 }
 
 /// It has a budget of its own, so that no verdict depends on the setting.
-fn first_cause(new: &Schema, old: &Schema, direction: Direction, differences: &[Difference]) -> Option<String> {
+fn first_cause(
+    new: &Schema,
+    old: &Schema,
+    direction: Direction,
+    differences: &[Difference],
+    knows_cure: bool,
+) -> Option<String> {
     let mut budget = Budget::new(ADVICE_STEPS);
     budget.spend_reading(new.text().len() + old.text().len()).ok()?;
     let cause = causes((new, &[]), (old, &[]), direction, differences, &mut budget).breaks.into_iter().next()?;
-    let cure = match cause.edit {
-        Some(Edit::Optional) => "make it optional".to_owned(),
-        Some(Edit::Alias(name)) => format!("add the alias {name}"),
-        _ => "`registrar why` shows an example and the ways on".to_owned(),
-    };
+    // An optional property is still refused in an open JSON Schema.
+    let is_cured =
+        knows_cure && differences.len() == 1 && cause.edit == Some(Edit::Optional) && !matches!(new, Schema::Json(_));
+    let cure = if is_cured { "make it optional" } else { "`registrar why` shows an example and the ways on" };
     Some(format!("{}; {cure}.", cause.sentence.trim_end_matches('.')))
 }
 

@@ -1,10 +1,12 @@
 //! JSON as text, with the order of its members and the digits of its numbers.
 
+use crate::invalid::InvalidText;
 use registrar_formats::json_text::{Json, JsonSyntax, write_string};
 
 /// Reads JSON as leniently as Avro does.
-pub(crate) fn read(text: &str) -> Result<Json, String> {
-    Json::parse(text, JsonSyntax { comments: true, non_finite: true }).map_err(|error| error.to_string())
+pub(crate) fn read(text: &str) -> Result<Json, InvalidText> {
+    Json::parse(text, JsonSyntax { comments: true, non_finite: true })
+        .map_err(|error| InvalidText::at_line(error.line(), error.what()))
 }
 
 pub(crate) fn quoted(text: &str) -> String {

@@ -6,7 +6,9 @@ pub(crate) mod json;
 mod protocol;
 mod shape;
 pub(crate) mod yaml;
+pub(crate) mod yaml_lines;
 
+use crate::invalid::InvalidText;
 use registrar_formats::json_text::{KeyOrder, Value};
 use registrar_model::SchemaType;
 use registrar_text::Comments;
@@ -20,7 +22,7 @@ pub const MAX_FILE_BYTES: u64 = 16 << 20;
 pub const EXTENSIONS: &str = ".avsc, .avdl, .avpr, .avro, .proto, .json or .yaml";
 
 /// Finds what a file imports by a name, and returns its path and text.
-pub(crate) type Importer<'a> = &'a dyn Fn(&Path, &str) -> Result<(PathBuf, String), String>;
+pub(crate) type Importer<'a> = &'a dyn Fn(&Path, &str) -> Result<(PathBuf, String), InvalidText>;
 
 /// How a file is written.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -159,7 +161,7 @@ pub(crate) fn convert(
     text: &str,
     reason: Reason,
     import: Importer<'_>,
-) -> Result<Vec<Converted>, String> {
+) -> Result<Vec<Converted>, InvalidText> {
     let is_found = reason == Reason::Found && !lower_name(path).contains(".schema.");
     match syntax {
         Syntax::Idl => protocol::of_idl(path, text, import),
@@ -181,7 +183,7 @@ fn of_json(
     text: &str,
     reason: Reason,
     may_be_other: bool,
-) -> Result<Vec<Converted>, String> {
+) -> Result<Vec<Converted>, InvalidText> {
     let one = |schema_type| Ok(vec![Converted { member: None, schema_type, text: text.to_owned() }]);
     let told = if let Reason::Named(told) = reason { told } else { None };
     let language = told.unwrap_or(syntax.language());
@@ -197,22 +199,24 @@ fn of_json(
             Ok(Vec::new())
         }
         Shape::Envelope => unwrapped(json.root(), told),
-        Shape::Envelopes => Err("it is a list of a registry's responses; save each schema as a file".to_owned()),
+        Shape::Envelopes => Err("it is a list of a registry's responses; save each schema as a file".into()),
         Shape::Avro if is_open => one(SchemaType::Avro),
         Shape::Protocol if is_open || language == SchemaType::Avro => protocol::of_protocol(text),
         Shape::Other if may_be_other => Ok(Vec::new()),
         Shape::Other if language == SchemaType::Json && json.root().get("schema").is_some() => {
             Err("it has a member \"schema\" and no keyword, so it would accept everything; save the schema alone"
-                .to_owned())
+                .into())
         }
         _ => one(language),
     }
 }
 
-fn unwrapped(envelope: Value<'_>, told: Option<SchemaType>) -> Result<Vec<Converted>, String> {
+fn unwrapped(envelope: Value<'_>, told: Option<SchemaType>) -> Result<Vec<Converted>, InvalidText> {
     let is_filled = |key: &&str| envelope.get(key).is_some_and(|one| one.items().len() + one.members().len() > 0);
     if let Some(key) = ["references", "metadata", "ruleSet"].into_iter().find(is_filled) {
-        return Err(format!("it is a saved request or response, whose {key} would be lost; save the schema alone"));
+        return Err(
+            format!("it is a saved request or response, whose {key} would be lost; save the schema alone").into()
+        );
     }
     let text =
         envelope.get("schema").map(|one| one.as_str().map_or_else(|| one.to_text(KeyOrder::Kept), str::to_owned));

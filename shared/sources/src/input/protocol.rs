@@ -4,6 +4,7 @@
 use super::idl::{self, IdlFile};
 use super::json::{self, list, object, quoted};
 use super::{Converted, Importer};
+use crate::invalid::InvalidText;
 use registrar_formats::SchemaType;
 use registrar_formats::json_text::{Json, JsonKind, KeyOrder, Value};
 use std::collections::{HashMap, HashSet};
@@ -27,11 +28,11 @@ struct Catalog<'a> {
     names: Vec<String>,
 }
 
-pub(super) fn of_protocol(text: &str) -> Result<Vec<Converted>, String> {
+pub(super) fn of_protocol(text: &str) -> Result<Vec<Converted>, InvalidText> {
     schemas(&declared_in_json(text)?, &[], None)
 }
 
-pub(super) fn of_idl(path: &Path, text: &str, import: Importer<'_>) -> Result<Vec<Converted>, String> {
+pub(super) fn of_idl(path: &Path, text: &str, import: Importer<'_>) -> Result<Vec<Converted>, InvalidText> {
     let file = idl::parse(text)?;
     let own = declared_in_idl(&file)?;
     let main = file.main.as_deref().map(json::read).transpose()?;
@@ -40,8 +41,8 @@ pub(super) fn of_idl(path: &Path, text: &str, import: Importer<'_>) -> Result<Ve
     let mut waiting = vec![(path.to_owned(), file.imports)];
     while let Some((user, imports)) = waiting.pop() {
         for one in imports {
-            let place = if user == path { format!(" at line {}", one.line) } else { String::new() };
-            let within = |why: String| format!("cannot import {}{place}: {why}", one.path);
+            let line = (user == path).then_some(one.line);
+            let within = |cause| InvalidText::Import { path: one.path.clone(), line, cause: Box::new(cause) };
             let (found, text) = import(&user, &one.path).map_err(within)?;
             if !seen.insert(found.clone()) {
                 continue;
@@ -58,12 +59,12 @@ pub(super) fn of_idl(path: &Path, text: &str, import: Importer<'_>) -> Result<Ve
     schemas(&own, &imported, main.as_ref())
 }
 
-fn declared_in_idl(file: &IdlFile) -> Result<Declared, String> {
+fn declared_in_idl(file: &IdlFile) -> Result<Declared, InvalidText> {
     Ok(Declared { json: json::read(&list(file.types.iter().cloned()))?, namespace: file.namespace.clone() })
 }
 
 /// Reads a protocol or a schema.
-fn declared_in_json(text: &str) -> Result<Declared, String> {
+fn declared_in_json(text: &str) -> Result<Declared, InvalidText> {
     let json = json::read(text)?;
     let Some(name) = text_of(json.root(), "protocol") else { return Ok(Declared { json, namespace: String::new() }) };
     let namespace = name.rsplit_once('.').map(|(space, _)| space).or(text_of(json.root(), "namespace"));
@@ -71,7 +72,7 @@ fn declared_in_json(text: &str) -> Result<Declared, String> {
     Ok(Declared { json: json::read(&types)?, namespace: namespace.unwrap_or_default().to_owned() })
 }
 
-fn schemas(own: &Declared, imported: &[Declared], main: Option<&Declared>) -> Result<Vec<Converted>, String> {
+fn schemas(own: &Declared, imported: &[Declared], main: Option<&Declared>) -> Result<Vec<Converted>, InvalidText> {
     let mut catalog = Catalog::default();
     catalog.add(own)?;
     let names = catalog.names.clone();
@@ -104,13 +105,13 @@ fn defined_name(value: Value<'_>, namespace: &str) -> Option<String> {
 }
 
 impl<'a> Catalog<'a> {
-    fn add(&mut self, declared: &'a Declared) -> Result<(), String> {
+    fn add(&mut self, declared: &'a Declared) -> Result<(), InvalidText> {
         let mut waiting = vec![(declared.json.root(), declared.namespace.clone())];
         while let Some((value, mut namespace)) = waiting.pop() {
             if let Some(name) = defined_name(value, &namespace) {
                 split(&name).0.clone_into(&mut namespace);
                 match self.types.insert(name.clone(), value) {
-                    Some(earlier) if !earlier.same(value) => return Err(format!("{name} is defined twice")),
+                    Some(earlier) if !earlier.same(value) => return Err(format!("{name} is defined twice").into()),
                     Some(_) => {}
                     None => self.names.push(name),
                 }
@@ -131,9 +132,9 @@ impl<'a> Catalog<'a> {
         target: &str,
         written: &mut HashSet<String>,
         depth: usize,
-    ) -> Result<String, String> {
+    ) -> Result<String, InvalidText> {
         if depth > MAX_DEPTH {
-            return Err(format!("the types contain each other more than {MAX_DEPTH} levels deep"));
+            return Err(format!("the types contain each other more than {MAX_DEPTH} levels deep").into());
         }
         if let Some(name) = defined_name(value, source) {
             return self.write_named(&name, target, written, depth);
@@ -159,9 +160,10 @@ impl<'a> Catalog<'a> {
         target: &str,
         written: &mut HashSet<String>,
         depth: usize,
-    ) -> Result<String, String> {
+    ) -> Result<String, InvalidText> {
         let (space, short) = split(name);
-        let Some(value) = self.types.get(name).filter(|_| written.insert(name.to_owned())) else {
+        let is_first_use = written.insert(name.to_owned());
+        let (Some(value), true) = (self.types.get(name), is_first_use) else {
             return Ok(quoted(if space == target { short } else { name }));
         };
         let mut field = |one| rewritten(one, &["type"], &mut |kind| self.write(kind, space, space, written, depth + 1));
@@ -179,8 +181,8 @@ impl<'a> Catalog<'a> {
 fn rewritten<'a>(
     value: Value<'a>,
     keys: &[&str],
-    write: &mut dyn FnMut(Value<'a>) -> Result<String, String>,
-) -> Result<Vec<(&'a str, String)>, String> {
+    write: &mut dyn FnMut(Value<'a>) -> Result<String, InvalidText>,
+) -> Result<Vec<(&'a str, String)>, InvalidText> {
     let member = |(key, inner): (&'a str, Value<'a>)| {
         Ok((key, if keys.contains(&key) { write(inner)? } else { inner.to_text(KeyOrder::Kept) }))
     };

@@ -2,13 +2,14 @@
 
 use super::MAX_FILE_BYTES;
 use super::json::{self, list, object, quoted};
+use crate::invalid::InvalidText;
 use registrar_formats::MAX_NESTING;
 use registrar_formats::json_text::{JsonKind, KeyOrder};
 use saphyr_parser::{Event, Parser, ScalarStyle};
 use std::collections::{HashMap, HashSet};
 
 /// The key that takes the members of other mappings, as it is kept until its mapping ends. No JSON has this text.
-const MERGE: &str = "<<";
+pub(super) const MERGE: &str = "<<";
 
 /// A sequence or mapping that has not ended. A mapping has keys and values in turn.
 struct Open {
@@ -16,13 +17,13 @@ struct Open {
     parts: Vec<String>,
 }
 
-pub(crate) fn to_json(text: &str) -> Result<String, String> {
+pub(crate) fn to_json(text: &str) -> Result<String, InvalidText> {
     let (mut open, mut anchors, mut whole) = (Vec::<Open>::new(), HashMap::<usize, String>::new(), None);
     // Aliases and anchors copy, so a small file could fill the memory.
     let mut copied = 0;
     for event in Parser::new_from_str(text) {
-        let (event, span) = event.map_err(|error| format!("{} at line {}", error.info(), error.marker().line()))?;
-        let at = |why: &str| format!("{why} at line {}", span.start.line());
+        let (event, span) = event.map_err(|error| InvalidText::at_line(error.marker().line(), error.info()))?;
+        let at = |why: &str| InvalidText::at_line(span.start.line(), why);
         let (anchor, json) = match event {
             Event::SequenceStart(..) | Event::MappingStart(..) if open.len() == MAX_NESTING => {
                 return Err(at("the document is nested too deeply"));
@@ -35,7 +36,11 @@ pub(crate) fn to_json(text: &str) -> Result<String, String> {
                 let Open { anchor, parts } = open.pop().ok_or_else(|| at("nothing ends"))?;
                 (
                     anchor,
-                    if event == Event::SequenceEnd { list(parts) } else { mapping(&parts).map_err(|why| at(&why))? },
+                    if event == Event::SequenceEnd {
+                        list(parts)
+                    } else {
+                        mapping(&parts).map_err(|why| at(&why.to_string()))?
+                    },
                 )
             }
             Event::Scalar(text, style, anchor, tag) => {
@@ -63,10 +68,10 @@ pub(crate) fn to_json(text: &str) -> Result<String, String> {
             None => whole = Some(json),
         }
     }
-    whole.ok_or_else(|| "the file is empty".to_owned())
+    whole.ok_or_else(|| "the file is empty".into())
 }
 
-fn mapping(parts: &[String]) -> Result<String, String> {
+fn mapping(parts: &[String]) -> Result<String, InvalidText> {
     let (mut members, mut merged, mut keys) = (Vec::new(), Vec::new(), HashSet::new());
     for [key, value] in parts.as_chunks::<2>().0 {
         if key == MERGE {
@@ -74,11 +79,11 @@ fn mapping(parts: &[String]) -> Result<String, String> {
             continue;
         }
         if key.starts_with(['[', '{']) {
-            return Err("a key is not a scalar in the mapping that ends".to_owned());
+            return Err("a key is not a scalar in the mapping that ends".into());
         }
         let key = json::read(key)?.root().as_str().unwrap_or(key).to_owned();
         if !keys.insert(key.clone()) {
-            return Err(format!("{key} is repeated in the mapping that ends"));
+            return Err(format!("{key} is repeated in the mapping that ends").into());
         }
         members.push((key, value.clone()));
     }

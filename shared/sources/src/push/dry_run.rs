@@ -3,12 +3,16 @@
 use super::defaults::changed_defaults;
 use super::{Action, Push, Step};
 use crate::registered;
-use crate::review::{Finding, SchemaReport, SubjectCheck, is_incompatible};
+use crate::review::{Finding, SchemaReport, SubjectCheck, Verdict, is_incompatible};
+use crate::settings::Settings;
 use http::StatusCode;
+use registrar_access::Action::{RegisterSchema, UpdateConfig};
 use registrar_api::Validation;
 use registrar_client::calls::{self, Setting, rules};
 use registrar_client::{Call, Error, Transport, is_unknown_route};
-use registrar_model::{Level, Mode, Policy};
+use registrar_explain::{Advice, Advised, REGISTRY_FLAGS, SOURCE_FLAGS};
+use registrar_model::Mode;
+use registrar_text::Command;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::cell::Cell;
@@ -69,8 +73,8 @@ impl Push<'_> {
             return self.check_mode(step, requests).await;
         }
         let unit = &self.graph.units[step.unit];
-        if let Some(why) = unit.missing_imports() {
-            step.refuse(SchemaReport::failed(&step.file, "refused", Finding::new("MISSING_IMPORT", why)));
+        if let Some(finding) = unit.missing_imports() {
+            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, finding));
             return Ok(());
         }
         for warning in changed_defaults(unit) {
@@ -97,24 +101,30 @@ impl Push<'_> {
         }
         self.check_mode(step, requests).await?;
         if step.action != Action::Refused {
-            let report = self.judge(step, verdict).await?;
-            if report.verdict == "incompatible" {
-                self.name_way_out(step, report.level.unwrap_or("LEVEL")).await?;
+            let mut report = self.judge(step, verdict).await?;
+            if report.verdict == Verdict::Incompatible {
+                self.name_way_out(step, &mut report).await?;
             }
             step.refuse(report);
         }
         Ok(())
     }
 
-    /// Returns `None` unless the registry has tried what the push would do.
-    async fn ask(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
-        let (unit, mut body) = (&self.graph.units[step.unit], self.body(step));
+    fn validation(&self, step: &Step) -> Call<Validation> {
+        let unit = &self.graph.units[step.unit];
+        let mut body = self.body(step);
         let mut pending = Value::from(step.config());
         pending["schemas"] = self.pending_schemas(&step.subject, &unit.imports);
         pending["force"] = step.accepted.is_some().into();
         pending["permittedWriter"] = self.options.is_dry_run.into();
         body["pending"] = pending;
-        let call = rules::validate(&step.subject, body).flag("normalize", unit.is_normalized());
+        rules::validate(&step.subject, body).flag("normalize", unit.is_normalized())
+    }
+
+    /// Returns `None` unless the registry has tried what the push would do.
+    async fn ask(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
+        let unit = &self.graph.units[step.unit];
+        let call = self.validation(step);
         let verdict = if step.accepted.is_some() {
             // Without the permission to force, the push must end before its first write.
             Some(self.client.typed().call(call).await?)
@@ -137,18 +147,23 @@ impl Push<'_> {
             requests.modes.send(self, "modes", call).await?.and_then(|found| Mode::parse(found["mode"].as_str()?));
         if let Some(mode) = mode.filter(|mode| mode.is_read_only() || (step.version.is_none() && mode.takes_ids())) {
             let why = format!("the subject is in {} mode, and push needs READWRITE", mode.name());
-            step.refuse(SchemaReport::failed(&step.file, "refused", Finding::new("SUBJECT_MODE", why)));
+            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, Finding::new("SUBJECT_MODE", why)));
         }
         Ok(())
     }
 
     async fn judge(&self, step: &Step, verdict: Option<Validation>) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
+        // Where the subject has the settings already, the registry can give the verdict.
+        let settings = Settings {
+            level: step.level.and(unit.settings.level),
+            policy: step.policy.and(unit.settings.policy),
+            ..unit.settings.clone()
+        };
         let check = SubjectCheck {
-            level: step.level.and_then(Level::parse),
-            policy: step.policy.and_then(Policy::parse),
-            metadata: unit.settings.metadata.as_ref(),
-            ..SubjectCheck::new(self.client, &step.subject, self.options.reporter)
+            settings,
+            dry_run: Some(self.validation(step)),
+            ..SubjectCheck::new(self.client, &step.subject, &self.review)
         };
         if let Some(refusal) = verdict.filter(|verdict| !verdict.is_valid) {
             return Ok(check.explain_dry_run(&unit.schema, refusal).await);
@@ -166,18 +181,36 @@ impl Push<'_> {
         check.judge(&unit.schema, self.are_registered(&unit.imports).then(|| self.body(step))).await
     }
 
-    async fn name_way_out(&self, Step { unit, subject, file, .. }: &Step, level: &str) -> Result<(), Error> {
-        let unit = &self.graph.units[*unit];
-        let old = self.predecessor(subject, &unit.settings).await?;
-        let advice = match unit.settings.acceptance(old.as_ref(), &unit.schema) {
-            Some(_) => Some(format!(
-                "this registry cannot force the accepted change; run `registrar config {subject} --set compatibility=NONE`, `registrar register {subject} {file}` and `registrar config {subject} --set compatibility={level}`"
-            )),
-            None => unit.settings.how_to_accept(old.as_ref(), &unit.schema),
-        };
-        if let Some(advice) = advice {
-            self.options.reporter.note(&advice);
+    async fn name_way_out(&self, step: &Step, report: &mut SchemaReport) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        let old = self.predecessor(&step.subject, &unit.settings).await?;
+        if unit.settings.acceptance(old.as_ref(), &unit.schema).is_some() {
+            report.advice = Advised {
+                ways_out: self.forcing_commands(step, report.level.unwrap_or("LEVEL")),
+                ..Advised::default()
+            };
+        } else if let Some(how) = unit.settings.how_to_accept(old.as_ref(), &unit.schema) {
+            self.options.reporter.note(&how);
         }
         Ok(())
+    }
+
+    fn forcing_commands(&self, Step { unit, subject, file, .. }: &Step, level: &str) -> Vec<Advice> {
+        let given = |names: &[&str]| self.options.reporter.given_flags(names);
+        let config = |level| Command::new("config", &[subject]).flag("--level", level).flags(given(&REGISTRY_FLAGS));
+        let register = Command::new("register", &[subject, file])
+            .flags(self.graph.units[*unit].is_normalized().then_some("--normalize"))
+            .flags(given(&SOURCE_FLAGS))
+            .flags(given(&REGISTRY_FLAGS));
+        vec![
+            Advice::run(
+                "This registry cannot force the accepted change, so turn its check off",
+                config("NONE"),
+                UpdateConfig,
+                subject,
+            ),
+            Advice::run("Then register the file", register, RegisterSchema, subject),
+            Advice::run("Then turn the check on again", config(level), UpdateConfig, subject),
+        ]
     }
 }

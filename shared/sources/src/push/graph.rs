@@ -2,7 +2,7 @@
 
 use crate::imports::{Import, Reader};
 use crate::project::{Names, Project};
-use crate::review::{Finding, SchemaReport};
+use crate::review::{Finding, SchemaReport, Verdict, place_of_import};
 use crate::settings::Settings;
 use crate::subjects::{ImportRoots, path_below, record_of};
 use crate::text::{LinkedSchema, SchemaText};
@@ -111,7 +111,10 @@ impl Graph {
                     "put these types into one file"
                 };
                 let why = format!("a registry cannot store circular references: {}; {remedy}", labels.join(" -> "));
-                self.units[place].fault = Some(Finding::new("REFERENCE_CIRCLE", why));
+                let unit = &mut self.units[place];
+                let next = unit.imports.iter().find(|(_, to)| Some(to) == chain.get(1));
+                let place = next.and_then(|(name, _)| place_of_import(&unit.schema.own, name));
+                unit.fault = Some(Finding { place, ..Finding::new("REFERENCE_CIRCLE", why) });
             }
         }
     }
@@ -272,13 +275,14 @@ impl Unit {
     }
 
     /// Names the Protobuf imports that no file supplies. A registry does not miss one that only gives options, but `protoc` does.
-    pub(crate) fn missing_imports(&self) -> Option<String> {
+    pub(crate) fn missing_imports(&self) -> Option<Finding> {
         let own = &self.schema.own;
         let is_missing = |name: &&str| self.imports.iter().all(|(found, _)| found != name);
         let missing: Vec<_> = own.links.needed.iter().map(String::as_str).filter(is_missing).collect();
         (own.schema_type == SchemaType::Protobuf && !missing.is_empty()).then(|| {
-            format!("no file supplies the import {}; give --include DIR, after `buf export . --output DIR` if it is a dependency in buf.yaml", missing.join(", "))
-        })
+            let why = format!("no file supplies the import {}; give --include DIR, after `buf export . --output DIR` if it is a dependency in buf.yaml", missing.join(", "));
+Finding { place: place_of_import(own, missing[0]), ..Finding::new("MISSING_IMPORT", why) }
+})
     }
 
     /// Returns what keeps any registry from taking it.
@@ -286,7 +290,7 @@ impl Unit {
         let own = &self.schema.own;
         match (&own.fault, self.fault.take()) {
             (Some(why), _) => Some(SchemaReport::invalid(own, why)),
-            (None, fault) => fault.map(|finding| SchemaReport::failed(&own.label, "refused", finding)),
+            (None, fault) => fault.map(|finding| SchemaReport::failed(&own.label, Verdict::Refused, finding)),
         }
     }
 }

@@ -14,7 +14,7 @@ pub use single::{GivenReference, Submission};
 pub use step::{Action, Step};
 
 use crate::registered::{self, cause_first};
-use crate::review::{Finding, SchemaReport, level_in};
+use crate::review::{Finding, Review, SchemaReport, Verdict, level_in};
 use crate::search::{Listing, Search};
 use crate::tree::{FileTree, real_path};
 use graph::{Graph, Unit};
@@ -35,6 +35,7 @@ pub struct Push<'a> {
     /// The version that each subject has of its schema.
     versions: RefCell<HashMap<String, u32>>,
     options: PushOptions,
+    review: Review,
 }
 
 /// How a tree is pushed.
@@ -94,7 +95,7 @@ fn refuse_shared_aliases(steps: &mut [Step]) {
                 "{} is an alias of {target}, which is also the subject of {first}; exclude one of the files",
                 step.subject
             );
-            step.refuse(SchemaReport::failed(&step.file, "refused", Finding::new(graph::SUBJECT_TAKEN, why)));
+            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, Finding::new(graph::SUBJECT_TAKEN, why)));
         }
     }
 }
@@ -110,7 +111,7 @@ impl<'a> Push<'a> {
         let mut graph = read_tree(search, paths, options.reporter)?;
         graph.refuse_shared_subjects();
         graph.refuse_unreachable_imports();
-        Ok(Self { client, graph, versions: RefCell::default(), options })
+        Ok(Self { client, graph, versions: RefCell::default(), options, review: Review::new(options.reporter) })
     }
 
     /// Returns a step for each subject, imports first. It writes nothing, and leaves the verdicts to [`Self::dry_run`].
@@ -194,8 +195,7 @@ impl<'a> Push<'a> {
     async fn compare(&self, step: &mut Step) -> Result<(), Error> {
         let (unit, subject) = (&self.graph.units[step.unit], step.subject.clone());
         let config = registered::config(self.client, &subject).await;
-        let alias = config.as_ref().ok().and_then(|config| config["alias"].as_str()).filter(|name| !name.is_empty());
-        step.alias_of = alias.map(|name| Subject::parse(&subject).alias_target(name));
+        step.alias_of = config.as_ref().ok().and_then(|config| registered::alias_in(config, &subject));
         let level = self.level_to_set(unit, &subject, config)?;
         step.level = level.map(Level::name);
         step.latest = registered::latest(self.client, &subject).await?.map(|found| found.version);
@@ -211,7 +211,7 @@ impl<'a> Push<'a> {
             && unit.schema.parsed().is_ok_and(|one| one.validate(false).is_ok())
             && let Some((version, id)) = self.look_up(unit, &subject, &self.body(step)).await?
         {
-            if let Some(why) = unit.missing_imports() {
+            if let Some(Finding { message: why, .. }) = unit.missing_imports() {
                 self.options.reporter.warn(&format!("{}: {why}", step.file));
             }
             self.found(step, version, id).await?;

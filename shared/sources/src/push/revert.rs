@@ -2,7 +2,7 @@
 
 use super::{Action, Push, Step};
 use crate::registered;
-use crate::review::{Finding, SchemaReport};
+use crate::review::{Finding, SchemaReport, Verdict};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, Transport, calls};
@@ -51,7 +51,7 @@ impl Push<'_> {
                     remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),
                     ..Finding::new("OLDER_VERSION", why)
                 };
-                step.refuse(SchemaReport::failed(&step.file, "older", finding));
+                step.refuse(SchemaReport::failed(&step.file, Verdict::Older, finding));
             }
         }
         self.versions.borrow_mut().insert(step.subject.clone(), version);
@@ -69,7 +69,7 @@ impl Push<'_> {
             let why = format!(
                 "{VERSION_PROPERTY} is {given} in registrar.toml, but this would be version {version}; correct or remove it"
             );
-            step.refuse(SchemaReport::failed(&step.file, "refused", Finding::new("VERSION_PROPERTY", why)));
+            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, Finding::new("VERSION_PROPERTY", why)));
         }
     }
 

@@ -6,15 +6,15 @@ use super::{Push, PushOptions};
 use crate::imports::Import;
 use crate::registered::{self, cause_first};
 use crate::review::Finding;
-use crate::review::{SchemaReport, Style, SubjectCheck};
+use crate::review::{Review, SchemaReport, Style, SubjectCheck, Verdict};
 use crate::search::{Listing, Search, outermost};
 use crate::settings::{Settings, normal_text};
 use crate::text::{LinkedSchema, SchemaText};
 use crate::tree::FileTree;
 use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
-use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Transport, Workers, calls};
+use registrar_client::{Call, Error, ErrorKind, RegistryClient, Reporter, Transport, Workers, calls};
 use registrar_explain::missing::Lookup;
-use registrar_model::{Level, Policy, Reference, SchemaType, Subject};
+use registrar_model::{Reference, SchemaType, Subject};
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::path::Path;
@@ -85,8 +85,9 @@ impl GivenReference {
         if given.is_empty() {
             return Ok(schema);
         }
-        let references = client.referenced_texts(Some(subject), numbered(client, subject, given).await?).await?;
-        let mut linked = LinkedSchema { references, ..schema };
+        let registered = numbered(client, subject, given).await?;
+        let references = client.referenced_texts(Some(subject), registered.clone()).await?;
+        let mut linked = LinkedSchema { references, registered, ..schema };
         if linked.validated().is_err() {
             let is_given = |name: &str| linked.references.iter().any(|one| one.name == name);
             let local: Vec<_> = schema.references.into_iter().filter(|one| !is_given(&one.name)).collect();
@@ -137,7 +138,7 @@ impl<'a> Submission<'a> {
         schema.references.extend(local_texts);
         schema.files = graph.units.iter().map(|unit| Rc::clone(&unit.schema.own)).collect();
         let options = PushOptions { parallel: Workers::USUAL, allows_older: true, is_dry_run: false, reporter };
-        let imports = Push { client, graph, versions: RefCell::default(), options };
+        let imports = Push { client, graph, versions: RefCell::default(), options, review: Review::new(reporter) };
         Ok(Self {
             subject: subject.to_owned(),
             schema,
@@ -150,7 +151,7 @@ impl<'a> Submission<'a> {
 
     /// Returns the schema with the texts of all its references.
     pub async fn linked(&self) -> Result<LinkedSchema, Error> {
-        let mut schema = self.schema.clone();
+        let mut schema = LinkedSchema { registered: self.references(), ..self.schema.clone() };
         if schema.references.is_empty() {
             schema.references = self.imports.client.referenced_texts(Some(&self.subject), self.given.clone()).await?;
         }
@@ -162,19 +163,28 @@ impl<'a> Submission<'a> {
         self.imports.are_registered(&self.local).then(|| self.pending_body())
     }
 
+    fn references(&self) -> Vec<SchemaReference<'static>> {
+        [self.given.clone(), self.imports.references(&self.subject, &self.local)].concat()
+    }
+
     fn pending_body(&self) -> Value {
-        self.schema.own.request(&[self.given.clone(), self.imports.references(&self.subject, &self.local)].concat())
+        self.schema.own.request(&self.references())
     }
 
     /// Judges the schema as a push would. With a level or policy of its own, `check` judges compatibility alone.
-    pub async fn check(mut self, check: SubjectCheck<'_>) -> Result<SchemaReport, Error> {
-        let (schema, settings) = (self.linked().await?, self.settings.clone());
-        let verdict = if check.level.is_none() && check.policy.is_none() { self.dry_run().await? } else { None };
-        let check = SubjectCheck {
-            level: check.level.or(settings.level),
-            policy: check.policy.or(settings.policy),
-            metadata: settings.metadata.as_ref(),
-            ..check
+    pub async fn check(mut self, review: &Review) -> Result<SchemaReport, Error> {
+        let schema = self.linked().await?;
+        let settings = self.settings.clone();
+        let subject = self.subject.clone();
+        let mut check =
+            SubjectCheck { settings: settings.clone(), ..SubjectCheck::new(self.imports.client, &subject, review) };
+        if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
+            self.imports.plan().await?;
+            check.dry_run = Some(self.validation(&check));
+        }
+        let verdict = match &check.dry_run {
+            Some(call) if review.level.is_none() && review.policy.is_none() => self.dry_run(call).await?,
+            _ => None,
         };
         let old = self.imports.predecessor(&self.subject, &settings).await?;
         let known = verdict.as_ref().filter(|one| one.is_new == Some(false)).and_then(|one| one.version);
@@ -185,33 +195,28 @@ impl<'a> Submission<'a> {
             let why = format!("the file equals version {version}, which is not the latest, so push would refuse it");
             let finding =
                 Finding { remedy: settings.how_to_accept(old.as_ref(), &schema), ..Finding::new("OLDER_VERSION", why) };
-            return Ok(SchemaReport::failed(&schema.own.label, "older", finding));
+            return Ok(SchemaReport::failed(&schema.own.label, Verdict::Older, finding));
         }
         // The dry run of a known version compares nothing.
-        let report = match verdict.filter(|_| known.is_none()) {
-            Some(verdict) => check.explain_dry_run(&schema, verdict).await,
-            None => check.judge(&schema, self.body_for_reading().await?).await?,
+        let report = match verdict {
+            Some(verdict) if known.is_none() => check.explain_dry_run(&schema, verdict).await,
+            _ => check.judge(&schema, self.body_for_reading().await?).await?,
         };
-        Ok(settings.excuse(report, old.as_ref(), &schema, check.reporter))
+        Ok(settings.excuse(report, old.as_ref(), &schema, review.reporter))
+    }
+
+    fn validation(&self, check: &SubjectCheck<'_>) -> Call<Validation> {
+        let mut body = check.settings.complete(self.pending_body());
+        body["pending"] = check.pending();
+        body["pending"]["schemas"] = self.imports.pending_schemas(&self.subject, &self.local);
+        let normalize = self.settings.normalize.unwrap_or_else(|| can_normalize_protobuf(&self.schema));
+        calls::rules::validate(&self.subject, body).flag("normalize", normalize)
     }
 
     /// Returns `None` if the registry has no dry run, or if that says nothing about compatibility, as in a read-only copy.
-    async fn dry_run(&mut self) -> Result<Option<Validation>, Error> {
-        if self.schema.own.fault.is_some() || self.imports.graph.units.iter().any(|unit| unit.fault.is_some()) {
-            return Ok(None);
-        }
-        self.imports.plan().await?;
-        let mut body = self.settings.complete(self.pending_body());
-        body["pending"] = json!({
-            "schemas": self.imports.pending_schemas(&self.subject, &self.local),
-            "compatibility": self.settings.level.map(Level::name),
-            "compatibilityPolicy": self.settings.policy.map(Policy::name),
-            "permittedWriter": true,
-        });
-        let normalize = self.settings.normalize.unwrap_or_else(|| can_normalize_protobuf(&self.schema));
-        let (client, call) =
-            (self.imports.client.typed(), calls::rules::validate(&self.subject, body).flag("normalize", normalize));
-        let verdict = client.read(&call, &client.respond(&call).await?).ok();
+    async fn dry_run(&self, call: &Call<Validation>) -> Result<Option<Validation>, Error> {
+        let client = self.imports.client.typed();
+        let verdict = client.read(call, &client.respond(call).await?).ok();
         let by_mode = Some(ErrorCode::Denied.number());
         Ok(verdict.filter(|one| one.used_pending.is_some() && one.error_code != by_mode))
     }
@@ -234,7 +239,7 @@ impl<'a> Submission<'a> {
             return Ok(self.schema.parsed().ok().map(|whole| json!({"schema": whole.formatted("resolved")})));
         }
         self.imports.plan().await?;
-        Ok(self.body().filter(|_| self.schema.own.fault.is_none()))
+        Ok(if self.schema.own.fault.is_none() { self.body() } else { None })
     }
 
     /// Returns the body of a registration, for a command that does not register imports.
@@ -303,7 +308,11 @@ impl<'a> Submission<'a> {
         let body = self.body().ok_or("an import is not found after its registration")?;
         let normalize = normalize || self.is_pushed(&body).await;
         let call = calls::register(&self.subject, body).flag("normalize", normalize);
-        Ok(client.typed().call(call.whole()).await.map_err(cause_first)?.json)
+        let response = client.typed().respond(&call).await?;
+        let headers = response.headers().get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok());
+        // Each warning has its text in quotes.
+        headers.flat_map(|header| header.split('"').skip(1).step_by(2)).for_each(|text| reporter.warn(text));
+        Ok(client.typed().read(&call.whole(), &response).map_err(cause_first)?.json)
     }
 
     fn check_converted(&self) -> Result<(), Error> {
@@ -317,8 +326,8 @@ impl<'a> Submission<'a> {
             plan.iter().filter(|step| step.action == Action::Refused).flat_map(|step| step.planned(style)).collect();
         if lines.is_empty() {
             self.schema.validated().map_err(|why| self.schema.invalid(&why))?;
-            let Push { client, options, .. } = &self.imports;
-            let check = SubjectCheck::new(client, &self.subject, options.reporter);
+            let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
+            check.dry_run = Some(self.validation(&check));
             let report = check.judge(&self.schema, None).await?;
             if report.findings.is_empty() {
                 return Ok(());

@@ -1,7 +1,7 @@
 //! One line of the plan of a push.
 
 use crate::review::{Finding, SchemaReport, Style, explained_lines, merge_causes};
-use registrar_explain::Advice;
+use registrar_explain::Advised;
 use registrar_model::Subject;
 use registrar_text::printable_line;
 use serde::Serialize;
@@ -59,7 +59,7 @@ pub struct Step {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<Finding>,
     #[serde(flatten)]
-    advice: Advice,
+    advice: Advised,
 }
 
 impl Step {
@@ -81,7 +81,7 @@ impl Step {
             is_level_written: false,
             findings: Vec::new(),
             warnings: Vec::new(),
-            advice: Advice::default(),
+            advice: Advised::default(),
         }
     }
 
@@ -133,7 +133,8 @@ impl Step {
             Action::Older => Some(format!("{file} equals version {version}, but the latest stays {latest}")),
             Action::Refused => Some(format!("refused: {file}")),
         };
-        let settings = self.settings().filter(|_| self.is_change()).map(|setting| format!("set the {setting}"));
+        let settings = if self.is_change() { self.settings().collect() } else { Vec::new() };
+        let settings = settings.into_iter().map(|setting| format!("set the {setting}"));
         let restores = self.restores.map(|version| format!("the text of version {version} becomes the latest again"));
         let accepted = self.accepted.as_ref().map(|reason| format!("incompatible, and accepted: {reason}"));
         // GitHub would obey the name of a subject that starts with `::`.
@@ -151,7 +152,8 @@ impl Step {
         let numbers = self.version.zip(self.id).map(|(version, id)| format!("version {version}, id {id}"));
         let version = self.is_written.then(|| numbers.unwrap_or_else(|| "a version".to_owned()));
 
-        let parts: Vec<_> = self.settings().filter(|_| self.is_level_written).chain(version).collect();
+        let mut parts = if self.is_level_written { self.settings().collect() } else { Vec::new() };
+        parts.extend(version);
         (!parts.is_empty())
             .then(|| printable_line(&format!("wrote {}: {}", self.subject, parts.join(", "))).into_owned())
     }

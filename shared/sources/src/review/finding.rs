@@ -1,9 +1,9 @@
 //! One finding or warning, for people, for scripts and for GitHub.
 
 use crate::text::SourceFile;
-use registrar_explain::{Advice, Explanation};
+use registrar_explain::{Advised, Explanation};
 use registrar_formats::review::Site;
-use registrar_text::printable_line;
+use registrar_text::{printable_line, shorten};
 use serde::Serialize;
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
@@ -69,7 +69,7 @@ pub struct Finding {
 }
 
 /// A line of a file.
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 pub struct Place {
     file: String,
     line: usize,
@@ -80,10 +80,8 @@ pub struct Place {
 }
 
 impl Place {
-    pub(super) fn new(file: &SourceFile, line: usize) -> Self {
-        let whole = file.text.lines().nth(line - 1).unwrap_or_default().trim();
-        let cut = if whole.chars().nth(MAX_EXCERPT).is_some() { "..." } else { "" };
-        let excerpt = whole.chars().take(MAX_EXCERPT).chain(cut.chars()).collect::<String>().replace('\t', " ");
+    pub(super) fn new(file: &SourceFile, line: usize, text: &str) -> Self {
+        let excerpt = shorten(text.trim(), MAX_EXCERPT).replace('\t', " ");
         Self { file: file.label.clone(), line, excerpt, path: file.path.clone() }
     }
 }
@@ -101,7 +99,7 @@ impl Finding {
             path: difference.map(|one| one.path.clone()),
             field: cause.field.clone(),
             message: difference.map_or_else(|| cause.sentence.clone(), |one| one.description(reader, writer)),
-            remedy: explanation.remedy(),
+
             explanation: Some(explanation),
             ..Self::default()
         }
@@ -179,7 +177,7 @@ impl Finding {
 pub(crate) fn explained_lines<'a>(
     source: &str,
     findings: impl Iterator<Item = &'a Finding>,
-    advice: &Advice,
+    advice: &Advised,
     style: Style,
 ) -> Vec<String> {
     let (mut all, mut advice) = (Vec::new(), advice.lines());

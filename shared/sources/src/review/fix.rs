@@ -1,40 +1,102 @@
 //! Writes a proven fix into the user's file.
 
-use super::SchemaReport;
+use super::{SchemaReport, Verdict};
+use crate::input::Syntax;
 use crate::text::SourceFile;
-use registrar_client::Error;
-use registrar_explain::Fix;
-use std::fs;
+use registrar_explain::{Fix, Objection};
 use std::io::{self, Write};
+use std::{fmt, fs};
+
+/// Why a file is left as it is.
+#[derive(Debug)]
+pub enum FixError {
+    /// The check has not compared it, or refuses it for more than its compatibility.
+    NotCompared(Verdict),
+    /// No edit passes.
+    NoEdit,
+    /// The search for an edit has reached its limit.
+    TooLarge,
+    /// The edit is only offered.
+    Offered(Objection),
+    /// It is IDL, a protocol, YAML or a saved response.
+    Translated,
+    /// It has changed since it was read.
+    Changed,
+    /// Its encoding cannot hold the edit.
+    Encoding,
+    /// It cannot be written.
+    Io(io::Error),
+}
+
+impl fmt::Display for FixError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NotCompared(verdict) => write!(f, "it is {verdict}"),
+            Self::NoEdit => f.write_str("no edit of it was found that passes"),
+            Self::TooLarge => f.write_str("it is too large, or has too many changes, for an edit to be proven"),
+            Self::Offered(objection) => objection.fmt(f),
+            Self::Translated => f.write_str("IDL, protocols, YAML and saved responses are not edited"),
+            Self::Changed => f.write_str("it has changed since it was read"),
+            Self::Encoding => f.write_str("its encoding cannot hold the edit; save it as UTF-8"),
+            Self::Io(error) => error.fmt(f),
+        }
+    }
+}
+
+impl std::error::Error for FixError {}
+
+impl From<io::Error> for FixError {
+    fn from(error: io::Error) -> Self {
+        Self::Io(error)
+    }
+}
 
 impl SchemaReport {
-    /// Applies the fix unless it loses values, and returns its diff.
-    pub fn apply_fix(&self) -> Result<Option<&str>, Error> {
-        let Some(fix) = self.advice.fix.as_ref().filter(|fix| fix.loses.is_none()) else { return Ok(None) };
-        let file = self.schema.as_ref().and_then(|schema| schema.file.as_ref()).filter(|file| file.path.is_file());
-        let written = file.ok_or_else(|| io::Error::other("it is not a file")).and_then(|file| replace(file, fix));
-        written.map_err(|error| format!("{} is not fixed: {error}", self.source))?;
-        Ok(Some(&fix.diff))
+    /// Applies the fix if it keeps the meaning of all old values. Returns `None` if the file needs none.
+    pub fn apply_fix(&self) -> Result<Option<&Fix>, FixError> {
+        let Some(fix) = self.advice.edits.first() else {
+            return match self.verdict {
+                _ if self.advice.is_cut_short => Err(FixError::TooLarge),
+                _ if self.findings.is_empty() && self.warnings.is_empty() => Ok(None),
+                Verdict::Compatible | Verdict::Incompatible => Err(FixError::NoEdit),
+                other => Err(FixError::NotCompared(other)),
+            };
+        };
+        if let Some(objection) = &fix.objection {
+            return Err(FixError::Offered(objection.clone()));
+        }
+        match self.schema.as_ref().and_then(|schema| schema.file.as_ref()) {
+            Some(file) if fix.is_of_file => replace(file, fix).map(|()| Some(fix)),
+            _ => Err(FixError::Translated),
+        }
     }
 }
 
 /// Replaces the text in one step, and keeps a link and the permissions.
-fn replace(file: &SourceFile, fix: &Fix) -> io::Result<()> {
+fn replace(file: &SourceFile, fix: &Fix) -> Result<(), FixError> {
     let path = file.path.canonicalize()?;
-    let (bytes, permissions) = (fs::read(&path)?, fs::metadata(&path)?.permissions());
-    let text = str::from_utf8(&bytes).ok().and_then(|written| fix.applied_to(written, &file.text));
-    let text =
-        text.ok_or_else(|| io::Error::other("it is not UTF-8 with LF or CRLF, or has changed since it was read"))?;
+    let reads_as = |bytes: &[u8], text: &str| {
+        registrar_text::decode(bytes, Syntax::comments(Syntax::of(&path))).is_ok_and(|read| read == text)
+    };
+    let bytes = fs::read(&path)?;
+    if !reads_as(&bytes, &file.text) {
+        return Err(FixError::Changed);
+    }
+    let edited = fix.applied_to(&bytes, &file.text);
+    if !reads_as(&edited, &fix.schema) {
+        return Err(FixError::Encoding);
+    }
+    let permissions = fs::metadata(&path)?.permissions();
     if permissions.readonly() {
-        return Err(io::Error::other("it is read-only"));
+        return Err(io::Error::other("it is read-only").into());
     }
     let beside = path.with_extension(format!("fix{}", std::process::id()));
     let mut new = fs::File::create_new(&beside)?;
     let mut write = || {
         new.set_permissions(permissions.clone())?;
-        new.write_all(text.as_bytes())?;
+        new.write_all(&edited)?;
         new.sync_all()?;
         fs::rename(&beside, &path)
     };
-    write().or_else(|error| fs::remove_file(&beside).and(Err(error)))
+    Ok(write().or_else(|error| fs::remove_file(&beside).and(Err(error)))?)
 }

@@ -3,7 +3,7 @@
 use super::pairing::{FormerKeys, pair};
 use super::past::Past;
 use super::succession::{Change, Succession, successions};
-use super::{Finding, SchemaReport};
+use super::{Finding, SchemaReport, Verdict};
 use crate::git::Repository;
 use crate::search::{Entry, Key, SchemaSet, Search};
 use crate::settings::Settings;
@@ -298,7 +298,7 @@ impl Comparison {
 
     fn report_omissions(&mut self, old: &SchemaSet, lost: &[(&Key, &Entry)]) {
         let mut fail = |label: &str, why: String| {
-            self.unchecked.push(SchemaReport::failed(label, "not checked", Finding::new("NOT_CHECKED", why)));
+            self.unchecked.push(SchemaReport::failed(label, Verdict::NotChecked, Finding::new("NOT_CHECKED", why)));
         };
         for (file, unread) in &self.new.unread {
             if unread.digest.is_none() || old.unread.get(file).is_none_or(|before| before.digest != unread.digest) {

@@ -1,45 +1,111 @@
 //! The line of a finding. The parsed models have no positions, so its path is followed in the text of the file, as far as it leads:
-//! what was removed is reported at the type that had it.
+//! what was removed is reported at what contained it.
 
-use super::Finding;
-use crate::text::SchemaText;
+use super::finding::{Finding, Place};
+use crate::input::Syntax;
+use crate::input::yaml_lines::YamlLines;
+use crate::invalid::InvalidText;
+use crate::text::{LinkedSchema, SchemaText, SourceFile};
 use registrar_explain::Declarations;
 use registrar_formats::review::Site;
 use registrar_model::SchemaType;
+use std::collections::HashMap;
 
-pub(super) struct Source<'a> {
-    schema: &'a SchemaText,
-    is_json: bool,
-    parts: Declarations<'a>,
+/// Gives each finding its line, in the file of a schema or in one that it imports.
+pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema: &LinkedSchema) {
+    let mut sources = HashMap::new();
+    for finding in findings {
+        let import = import_with(finding, schema);
+        let text = import.unwrap_or(&schema.own);
+        let Some(source) = sources.entry(&text.label).or_insert_with(|| Source::new(text)) else { continue };
+        let token = match (finding.site(), &finding.path) {
+            (Some(Site { reference: Some(name), .. }), _) if import.is_none() => source.use_of(name),
+            (Some(site), _) => source.site(site, finding.kind),
+            (None, Some(path)) => source.path(path),
+            (None, None) => None,
+        };
+        finding.place = Some(source.place(token));
+    }
 }
 
-/// Returns the line that a parser names.
-fn named_line(message: &str) -> Option<usize> {
-    let after = message.rsplit_once("at line ").or_else(|| message.split_once("error in :"))?.1;
-    after.split(|one: char| !one.is_ascii_digit()).next()?.parse().ok().filter(|&line| line > 0)
+fn import_with<'a>(finding: &Finding, schema: &'a LinkedSchema) -> Option<&'a SchemaText> {
+    if let Some(site) = finding.site() {
+        return schema.file_of(site.reference.as_ref()?);
+    }
+    // The outline of Avro includes the types of its references.
+    let path = finding.path.as_deref()?;
+    let owner = path.rsplit_once('.').map_or(path, |(owner, _)| owner);
+    schema
+        .files
+        .iter()
+        .map(AsRef::as_ref)
+        .find(|file| file.links.defined.iter().any(|name| name == path || name == owner))
+}
+
+/// Returns where a file is invalid.
+pub(super) fn place_of_fault(schema: &SchemaText, fault: &InvalidText) -> Option<Place> {
+    let source = Source::new(schema)?;
+    Some(match fault {
+        InvalidText::Syntax { line, .. } | InvalidText::Import { line: Some(line), .. } => source.at_line(*line),
+        InvalidText::Schema(error) => match (error.line(), error.pointer()) {
+            (Some(line), _) if !schema.is_converted() => source.at_line(line),
+            (_, Some(pointer)) if !schema.is_converted() || source.yaml.is_some() => {
+                source.place(source.parts.way(pointer).pop())
+            }
+            _ => source.place(source.quoted_in(error.message())),
+        },
+        InvalidText::Import { .. } | InvalidText::Whole(_) => source.place(source.quoted_in(&fault.to_string())),
+    })
+}
+
+/// Returns where a file names one of its imports.
+pub(crate) fn place_of_import(schema: &SchemaText, name: &str) -> Option<Place> {
+    let source = Source::new(schema)?;
+    Some(source.place(source.use_of(name)))
+}
+
+/// A file in which tokens are found.
+struct Source<'a> {
+    schema: &'a SchemaText,
+    file: &'a SourceFile,
+    lines: Vec<&'a str>,
+    /// For YAML, those of its translation into JSON.
+    parts: Declarations<'a>,
+    yaml: Option<YamlLines>,
 }
 
 impl<'a> Source<'a> {
-    pub(super) fn new(schema: &'a SchemaText, text: &'a str) -> Self {
-        Self {
-            schema,
-            is_json: schema.schema_type != SchemaType::Protobuf && !schema.is_converted(),
-            parts: Declarations::new(schema.schema_type, text),
-        }
+    fn new(schema: &'a SchemaText) -> Option<Self> {
+        let file = schema.file.as_deref()?;
+        let yaml = (Syntax::of(&file.path) == Some(Syntax::Yaml)).then(|| YamlLines::of(&file.text));
+        let parts = Declarations::new(schema.schema_type, if yaml.is_some() { &schema.text } else { &file.text });
+        Some(Self { schema, file, lines: file.text.lines().collect(), parts, yaml })
     }
 
-    /// Returns the line of a cause in this file, or else of the name of the reference that has it.
-    pub(super) fn line_of_site(&self, site: &Site, kind: &str, is_here: bool) -> usize {
-        let by_names =
-            |names: Vec<&str>| self.parts.tokens.get(self.by_names(0, names.into_iter())).map_or(1, |token| token.line);
-        if let Some(name) = site.reference.as_deref().filter(|_| !is_here) {
-            let names_it = |text: &str| {
-                text.split('#').next() == Some(name)
-                    || name.strip_suffix(text).is_some_and(|space| space.ends_with('.'))
-            };
-            return self.parts.tokens.iter().find(|token| names_it(token.text)).map_or(1, |token| token.line);
-        }
+    fn at_line(&self, line: usize) -> Place {
+        Place::new(self.file, line, self.lines.get(line.saturating_sub(1)).copied().unwrap_or_default())
+    }
+
+    /// Without a token, it is the place of the whole schema.
+    fn place(&self, token: Option<usize>) -> Place {
+        let token = token.or_else(|| self.parts.find(self.schema.member.as_ref()?, None, "name")).unwrap_or(0);
+        self.at_line(match &self.yaml {
+            Some(yaml) => yaml.line(&self.parts.keys_to(token)),
+            None => self.parts.line(token),
+        })
+    }
+
+    fn use_of(&self, name: &str) -> Option<usize> {
+        let names_it = |text: &str| {
+            text.split('#').next() == Some(name) || name.strip_suffix(text).is_some_and(|space| space.ends_with('.'))
+        };
+        self.parts.tokens.iter().position(|token| names_it(token.text))
+    }
+
+    fn site(&self, site: &Site, kind: &str) -> Option<usize> {
         let key = match kind {
+            _ if self.schema.schema_type == SchemaType::Json => return self.subschema(&site.owner, kind),
+            "PACKAGE_CHANGED" => return self.parts.package(),
             "TYPE_MISMATCH"
             | "MISSING_UNION_BRANCH"
             | "LOGICAL_TYPE_CHANGED"
@@ -49,72 +115,50 @@ impl<'a> Source<'a> {
             "FIXED_SIZE_MISMATCH" => "size",
             _ => "name",
         };
+        self.parts.find(&site.owner, site.member.as_deref(), key).or_else(|| self.path(&site.owner))
+    }
+
+    fn subschema(&self, pointer: &str, kind: &str) -> Option<usize> {
+        let mut way = self.parts.way(pointer);
+        let is_found = way.len() > pointer.matches('/').count();
         // The path of such a difference is that of the property.
-        let pointer = site.owner.strip_suffix("/type").filter(|_| kind.starts_with("TYPE_")).unwrap_or(&site.owner);
-        match self.schema.schema_type {
-            SchemaType::Json if self.is_json => self.parts.line_at(pointer).unwrap_or(1),
-            SchemaType::Json => by_names(pointer.split('/').skip(1).collect()),
-            SchemaType::Avro => self
-                .parts
-                .line_of(site, key)
-                .unwrap_or_else(|| by_names(site.owner.rsplit('.').take(1).chain(site.member.as_deref()).collect())),
-            SchemaType::Protobuf => self
-                .parts
-                .line_of(site, key)
-                .unwrap_or_else(|| by_names(site.owner.split_terminator('.').chain(site.member.as_deref()).collect())),
+        if is_found && way.len() > 2 && kind.starts_with("TYPE_") && pointer.ends_with("/type") {
+            way.pop();
         }
+        // A name can be required without being a property.
+        if !is_found
+            && kind.starts_with("REQUIRED_ATTRIBUTE")
+            && let Some((object, _)) = pointer.rsplit_once("/properties/")
+        {
+            way = self.parts.way(&format!("{object}/required"));
+        }
+        way.pop()
     }
 
-    pub(super) fn line_of(&self, finding: &Finding) -> usize {
-        let start = self.schema.member.iter().filter_map(|name| name.rsplit('.').next());
-        let start = self.by_names(0, start);
-        let found = match finding.path.as_deref() {
-            None => match named_line(&finding.message).filter(|_| !self.schema.is_converted()) {
-                Some(line) => return line,
-                None => self.by_message(&finding.message).unwrap_or(start),
-            },
-            Some(path) if !path.starts_with(['#', '/']) => self.by_names(start, path.split('.')),
-            Some(path) if self.is_json => return self.parts.line_at(path).unwrap_or(1),
-            Some(path) => self.by_names(start, path.split('/').skip(1).filter(|step| !step.is_empty())),
-        };
-        self.parts.tokens.get(found).map_or(1, |token| token.line)
+    /// Finds a JSON pointer, or a type or field by its name in an outline.
+    fn path(&self, path: &str) -> Option<usize> {
+        if path == "(file)" {
+            return self.parts.package();
+        }
+        if path.starts_with(['#', '/']) && self.schema.schema_type != SchemaType::Protobuf {
+            return self.parts.way(path).pop();
+        }
+        let name = path.trim_start_matches(['#', '/']).replace('/', ".");
+        let in_owner = |(dot, _)| self.parts.find(&name[..dot], Some(&name[dot + 1..]), "name");
+        self.parts
+            .find(&name, None, "name")
+            .or_else(|| name.rmatch_indices('.').find_map(in_owner))
+            .or_else(|| self.use_of(&name))
     }
 
-    /// Finds the name that a message ends with or quotes, such as that of an unknown type.
-    fn by_message(&self, message: &str) -> Option<usize> {
+    /// Some errors have no place, such as that of an unknown type. Then a name near the end of the message is the best guess.
+    fn quoted_in(&self, message: &str) -> Option<usize> {
+        let position = |word: &str| self.parts.tokens.iter().position(|token| token.text == word);
         let words = message.split([' ', '\'', '"', '`', ',']).map(|word| word.trim_end_matches([':', '.']));
-        words.rev().filter(|word| word.len() > 1).take(6).find_map(|word| {
-            let short = word.rsplit('.').next().unwrap_or(word);
-            self.parts
-                .tokens
-                .iter()
-                .position(|token| token.text == word)
-                .or_else(|| self.parts.tokens.iter().position(|token| token.text == short))
-        })
-    }
-
-    /// Finds each name after the one before it, and prefers the least nested place where it is declared.
-    fn by_names<'n>(&self, start: usize, names: impl Iterator<Item = &'n str>) -> usize {
-        const DECLARING: [&str; 7] = ["message", "enum", "record", "error", "fixed", "oneof", "="];
-        let mut at = start;
-        for name in names {
-            let depth = self.parts.tokens.get(at).map_or(0, |token| token.depth);
-            let is_inside = |&place: &usize| {
-                at == 0
-                    || !(self.parts.tokens[place].is_sign
-                        && self.parts.tokens[place].text == "}"
-                        && self.parts.tokens[place].depth <= depth.saturating_sub(self.is_json.into()))
-            };
-            let is_named = |&place: &usize| {
-                self.parts.tokens[place].text.rsplit('.').next() == Some(name) || self.parts.tokens[place].text == name
-            };
-            let places = (at + 1..self.parts.tokens.len()).take_while(is_inside).filter(is_named);
-            let is_declared = |place: usize| {
-                let before = |steps| place.checked_sub(steps).map_or("", |before| self.parts.tokens[before].text);
-                DECLARING.contains(&before(1)) || before(2) == "name"
-            };
-            at = places.min_by_key(|&place| (!is_declared(place), self.parts.tokens[place].depth)).unwrap_or(at);
-        }
-        at
+        words
+            .rev()
+            .filter(|word| word.len() > 1)
+            .take(6)
+            .find_map(|word| position(word).or_else(|| position(word.rsplit('.').next()?)))
     }
 }

@@ -14,9 +14,11 @@ mod verdict;
 
 pub use finding::{Finding, Place, Style};
 pub(crate) use finding::{explained_lines, merge_causes};
+pub use fix::FixError;
 pub use history::{Comparison, History};
+pub(crate) use locate::place_of_import;
 pub use refusals::refusals;
-pub use report::{SchemaReport, UpgradeOrder};
+pub use report::{SchemaReport, Verdict};
 pub use subject::SubjectCheck;
 pub(crate) use subject::{is_incompatible, level_in};
-pub use verdict::CheckRules;
+pub use verdict::Review;

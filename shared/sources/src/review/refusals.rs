@@ -1,7 +1,8 @@
 //! What `push` would refuse in a tree whatever the registry has, such as two files for one subject.
 
+use super::Finding;
 use super::history::History;
-use super::report::SchemaReport;
+use super::report::{SchemaReport, Verdict};
 use crate::push::graph::{Graph, SUBJECT_TAKEN, Unit};
 use crate::search::{Listing, Search};
 use crate::text::LinkedSchema;
@@ -28,7 +29,7 @@ pub fn refusals(
     let new_subjects: BTreeSet<_> = newly_named.flat_map(|unit| unit.subjects.clone()).collect();
     let mut reports = Vec::new();
     for unit in &mut units {
-        if let Some(why) = unit.missing_imports() {
+        if let Some(Finding { message: why, .. }) = unit.missing_imports() {
             reporter.warn(&format!("push would refuse a new version of {}: {why}", unit.schema.own.label));
         }
         let Some(finding) = unit.fault.take() else { continue };
@@ -39,7 +40,7 @@ pub fn refusals(
         };
         let label = &unit.schema.own.label;
         if is_new || search.project.exists() {
-            reports.push(SchemaReport::failed(label, "refused", finding));
+            reports.push(SchemaReport::failed(label, Verdict::Refused, finding));
         } else {
             reporter.warn(&format!("push would refuse {label}: {}", finding.message));
         }

@@ -1,12 +1,12 @@
 //! What `check` and `lint` found in one schema.
 
-use super::finding::{Finding, GREEN, Place, RED, Style, explained_lines, merge_causes};
-use super::locate::Source;
-use crate::{LinkedSchema, SchemaText};
-use registrar_explain::Advice;
+use super::finding::{Finding, GREEN, RED, Style, explained_lines, merge_causes};
+use super::locate::{locate, place_of_fault};
+use crate::{InvalidText, LinkedSchema, SchemaText};
+use registrar_explain::{Advised, UpgradeOrder};
 use registrar_text::printable_line;
 use serde::Serialize;
-use std::collections::HashMap;
+
 use std::rc::Rc;
 
 /// The verdict on one schema.
@@ -14,8 +14,8 @@ use std::rc::Rc;
 pub struct SchemaReport {
     /// The label of the schema.
     pub source: String,
-    /// One word, such as `compatible`.
-    pub verdict: &'static str,
+    /// The result in a word.
+    pub verdict: Verdict,
     /// The level that it was judged by.
     pub level: Option<&'static str>,
     /// Who must be upgraded first.
@@ -27,7 +27,7 @@ pub struct SchemaReport {
     pub warnings: Vec<Finding>,
     /// A fix, or other steps.
     #[serde(flatten)]
-    pub advice: Advice,
+    pub advice: Advised,
     /// Sentences on who depends on the subject.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub affected: Vec<String>,
@@ -36,66 +36,60 @@ pub struct SchemaReport {
     pub schema: Option<Rc<SchemaText>>,
 }
 
-/// The safe order of upgrades.
-#[derive(Clone, Copy, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum UpgradeOrder {
-    /// Each version reads the other.
-    Any,
-    /// Only the new version reads the other.
-    ConsumersFirst,
-    /// Only the old version reads the other.
-    ProducersFirst,
-    /// Neither reads the other.
-    None,
-}
-
-impl UpgradeOrder {
-    fn sentence(self) -> &'static str {
-        match self {
-            Self::Any => "Upgrade consumers and producers in any order.",
-            Self::ConsumersFirst => "Upgrade consumers first, then producers.",
-            Self::ProducersFirst => "Upgrade producers first, then consumers once they have read all old records.",
-            Self::None => "No order of upgrades is safe: change the schema, or use a new topic.",
-        }
-    }
+/// The result of `check`, `lint` or `push` for one schema.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, strum::Display, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
+#[serde(into = "&'static str")]
+pub enum Verdict {
+    /// It has no earlier version.
+    #[default]
+    New,
+    /// It is a schema; nothing else was asked.
+    Valid,
+    /// No registry would take it.
+    Invalid,
+    /// It may follow its earlier versions.
+    Compatible,
+    /// Its level refuses it.
+    Incompatible,
+    /// It is incompatible, and `registrar.toml` accepts that.
+    Accepted,
+    /// It equals a version that is not the latest.
+    Older,
+    /// It cannot be registered for another reason.
+    Refused,
+    /// Its file could not be read.
+    #[strum(serialize = "not checked")]
+    NotChecked,
+    /// It breaks no lint rule.
+    Clean,
+    /// It breaks a lint rule.
+    Flawed,
 }
 
 impl SchemaReport {
     /// Returns the report of a schema that no registry would take.
-    pub fn invalid(schema: &SchemaText, why: &str) -> Self {
-        Self::failed(&schema.label, "invalid", Finding::new("INVALID_SCHEMA", why)).located_in(schema)
+    pub fn invalid(schema: &SchemaText, why: &InvalidText) -> Self {
+        let finding = Finding { place: place_of_fault(schema, why), ..Finding::new("INVALID_SCHEMA", why.to_string()) };
+        Self::failed(&schema.label, Verdict::Invalid, finding)
     }
 
-    pub(crate) fn failed(source: &str, verdict: &'static str, finding: Finding) -> Self {
+    pub(crate) fn failed(source: &str, verdict: Verdict, finding: Finding) -> Self {
         Self { source: source.to_owned(), verdict, findings: vec![finding], ..Self::default() }
     }
 
     /// Gives each finding its line, if the schema is from a file.
     #[must_use]
-    pub fn located_in(self, schema: &SchemaText) -> Self {
-        self.located(schema, |_| None)
-    }
-
-    /// The same, where a change may be in an imported file.
-    pub(super) fn located_among(self, schema: &LinkedSchema) -> Self {
-        self.located(&schema.own, |name| schema.file_of(name))
-    }
-
-    fn located<'a>(mut self, own: &'a SchemaText, imported: impl Fn(&str) -> Option<&'a SchemaText>) -> Self {
-        let mut sources = HashMap::new();
-        for finding in self.findings.iter_mut().chain(&mut self.warnings) {
-            let import = finding.site().and_then(|site| imported(site.reference.as_ref()?));
-            let schema = import.unwrap_or(own);
-            let Some(file) = &schema.file else { continue };
-            let source = sources.entry(&schema.label).or_insert_with(|| Source::new(schema, &file.text));
-            let line = finding.site().map_or_else(
-                || source.line_of(finding),
-                |site| source.line_of_site(site, finding.kind, import.is_some()),
-            );
-            finding.place = Some(Place::new(file, line));
-        }
+    pub fn located_in(mut self, schema: &LinkedSchema) -> Self {
+        locate(self.findings.iter_mut().chain(&mut self.warnings), schema);
         self
+    }
+
+    /// Says at each finding what the best edit does about it.
+    pub(super) fn name_remedies(&mut self) {
+        for finding in &mut self.findings {
+            finding.remedy = finding.explanation.as_ref().and_then(|one| self.advice.remedy(&one.cause));
+        }
     }
 
     /// Makes the reports print each cause once.
@@ -110,15 +104,16 @@ impl SchemaReport {
         let level = self.level.map(|level| format!(" ({level})")).unwrap_or_default();
         // GitHub would obey the name of a file that starts with `::`.
         let start = if style == Style::Github { "checked " } else { "" };
-        let verdict = style.paint(if self.findings.is_empty() { GREEN } else { RED }, self.verdict);
+        let verdict = style.paint(if self.findings.is_empty() { GREEN } else { RED }, self.verdict.into());
         let mut all = vec![format!("{start}{}: {verdict}{level}", printable_line(&self.source))];
         all.extend(explained_lines(&self.source, self.findings.iter().chain(&self.warnings), &self.advice, style));
         let has_own_lines = self.findings.is_empty() || all.len() > 1;
-        all.extend(
-            self.upgrade
-                .filter(|_| has_own_lines && self.warnings.is_empty())
-                .map(|order| format!("  {}", order.sentence())),
-        );
+        if has_own_lines
+            && self.warnings.is_empty()
+            && let Some(order) = self.upgrade
+        {
+            all.push(format!("  {}", order.sentence()));
+        }
         all.extend(self.affected.iter().map(|line| format!("  {}", printable_line(line))));
         all
     }

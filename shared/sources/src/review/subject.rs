@@ -2,30 +2,29 @@
 //! incompatible version, so the explanation is made here.
 
 use super::history::History;
-use super::verdict::CheckRules;
-use super::{Finding, SchemaReport};
-use crate::registered::{self, cause_first};
+use super::verdict::{CheckRules, Review};
+use super::{Finding, SchemaReport, Verdict};
+use crate::registered::{self, Depth, cause_first};
+use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use http::StatusCode;
 use registrar_api::{ErrorCode, Validation};
-use registrar_client::{Error, RegistryClient, Reporter, Transport, calls, is_unknown_route};
+use registrar_client::{Call, Error, RegistryClient, Transport, calls, is_unknown_route};
+use registrar_explain::{REGISTRY_FLAGS, for_caller};
 use registrar_model::{Level, Policy};
-use serde_json::{Map, Value};
+use serde_json::{Value, json};
+
+const REFUSED: &str = "REFUSED_BY_REGISTRY";
 
 /// A check against the versions of one subject.
 pub struct SubjectCheck<'a> {
-    /// The registry.
-    pub client: &'a RegistryClient,
-    /// The subject.
-    pub subject: &'a str,
-    /// A level in place of the subject's.
-    pub level: Option<Level>,
-    /// A policy in place of the subject's.
-    pub policy: Option<Policy>,
-    /// The metadata of the new version, which may name its compatibility group.
-    pub metadata: Option<&'a Map<String, Value>>,
-    /// Takes the lines for the user.
-    pub reporter: &'static dyn Reporter,
+    pub(crate) client: &'a RegistryClient,
+    pub(crate) subject: &'a str,
+    pub(crate) review: &'a Review,
+    /// What a push would set before it registers.
+    pub(crate) settings: Settings,
+    /// The call that validates the schema, if that needs more than its registered references.
+    pub(crate) dry_run: Option<Call<Validation>>,
 }
 
 pub(crate) fn level_in(config: &Value) -> Option<Level> {
@@ -37,9 +36,22 @@ pub(crate) fn is_incompatible(verdict: &Validation) -> bool {
 }
 
 impl<'a> SubjectCheck<'a> {
-    /// Returns a check by the subject's own settings.
-    pub fn new(client: &'a RegistryClient, subject: &'a str, reporter: &'static dyn Reporter) -> Self {
-        Self { client, subject, level: None, policy: None, metadata: None, reporter }
+    /// Returns a check by the subject's own settings, unless `review` overrules them.
+    pub fn new(client: &'a RegistryClient, subject: &'a str, review: &'a Review) -> Self {
+        Self { client, subject, review, settings: Settings::default(), dry_run: None }
+    }
+
+    pub(crate) fn level(&self) -> Option<Level> {
+        self.review.level.or(self.settings.level)
+    }
+
+    pub(crate) fn policy(&self) -> Option<Policy> {
+        self.review.policy.or(self.settings.policy)
+    }
+
+    /// Returns the settings that a dry run is to assume.
+    pub(crate) fn pending(&self) -> Value {
+        json!({"compatibility": self.level().map(Level::name), "compatibilityPolicy": self.policy().map(Policy::name), "permittedWriter": true})
     }
 
     pub(crate) async fn explain_dry_run(&self, new: &LinkedSchema, verdict: Validation) -> SchemaReport {
@@ -51,25 +63,41 @@ impl<'a> SubjectCheck<'a> {
         {
             return SchemaReport::invalid(&new.own, &why);
         }
-        let why = cause_first(verdict.message.unwrap_or_else(|| verdict.errors.join(", "))).message;
-        SchemaReport::failed(&new.own.label, "refused", Finding::new("REFUSED_BY_REGISTRY", why)).located_in(&new.own)
+        let broken = verdict.violations.into_iter().filter(|one| one.level == "ERROR");
+        let mut findings: Vec<_> = broken
+            .map(|one| Finding {
+                path: one.path,
+                ..Finding::new(REFUSED, format!("content rule {}: {}", one.rule, one.message))
+            })
+            .collect();
+        if findings.is_empty() {
+            findings.push(Finding::new(
+                REFUSED,
+                cause_first(verdict.message.unwrap_or_else(|| verdict.errors.join(", "))).message,
+            ));
+        }
+        SchemaReport { source: new.own.label.clone(), verdict: Verdict::Refused, findings, ..SchemaReport::default() }
+            .located_in(new)
     }
 
     /// Judges a schema. Without the `body` of a request, or with a level or policy, the verdict is made here.
     pub async fn judge(&self, new: &LinkedSchema, body: Option<Value>) -> Result<SchemaReport, Error> {
-        let Some(body) = body.filter(|_| self.level.is_none() && self.policy.is_none()) else {
+        let (Some(body), None, None) = (body, self.level(), self.policy()) else {
             return self.judge_here(new).await;
         };
         let call = calls::check_compatibility(self.subject, body);
         let response = self.client.typed().respond(&call).await?;
         let answer = match self.client.typed().read(&call, &response) {
             Err(_) if is_unknown_route(&response) => {
-                self.reporter.note("the registry cannot check against a whole subject, so the verdict is made here");
+                self.review
+                    .reporter
+                    .note("the registry cannot check against a whole subject, so the verdict is made here");
                 return self.judge_here(new).await;
             }
             Err(failure) if failure.is_not_found() => return self.judge_here(new).await,
             Err(failure) if response.status() == StatusCode::UNPROCESSABLE_ENTITY => {
-                return Ok(SchemaReport::invalid(&new.own, &cause_first(failure).message));
+                let why = new.validated().err().unwrap_or_else(|| cause_first(failure).message.into());
+                return Ok(SchemaReport::invalid(&new.own, &why));
             }
             answer => answer?,
         };
@@ -88,37 +116,70 @@ impl<'a> SubjectCheck<'a> {
         match self.judge_here(new).await {
             Ok(own) if own.findings.is_empty() == is_compatible => return own,
             Ok(own) => {
-                self.reporter
+                self.review
+                    .reporter
                     .note(&format!("the registry's verdict counts; by the level alone the schema is {}", own.verdict));
             }
-            Err(failure) => self.reporter.note(&format!("the verdict cannot be explained: {failure}")),
+            Err(failure) => self.review.reporter.note(&format!("the verdict cannot be explained: {failure}")),
         }
         if is_compatible {
-            return SchemaReport { source: new.own.label.clone(), verdict: "compatible", ..SchemaReport::default() };
+            return SchemaReport {
+                source: new.own.label.clone(),
+                verdict: Verdict::Compatible,
+                ..SchemaReport::default()
+            };
         }
         let causes = messages.iter().filter(|message| !message.starts_with("{oldSchema:"));
         let causes: Vec<_> = causes.map(|message| cause_first(message.clone()).message).collect();
-        let finding = Finding::new("REFUSED_BY_REGISTRY", causes.join(", "));
-        SchemaReport::failed(&new.own.label, "incompatible", finding).located_in(&new.own)
+        let finding = Finding::new(REFUSED, causes.join(", "));
+        SchemaReport::failed(&new.own.label, Verdict::Incompatible, finding).located_in(new)
     }
 
     async fn judge_here(&self, new: &LinkedSchema) -> Result<SchemaReport, Error> {
-        let config = registered::config(self.client, self.subject).await?;
-        let level = self.level.or(level_in(&config)).ok_or("the registry names no known level; give --level")?;
-        let policy = self.policy.or(config["compatibilityPolicy"].as_str().and_then(Policy::parse));
-        let rules = CheckRules { level, policy: policy.unwrap_or(Policy::Strict), reporter: self.reporter };
+        let mut config = registered::config(self.client, self.subject).await?;
+        // The configuration of an alias decides nothing.
+        let target = registered::alias_in(&config, self.subject).map(|target| target.to_string());
+        if let Some(target) = &target {
+            config = registered::config(self.client, target).await?;
+        }
+        let level = self.level().or(level_in(&config)).ok_or("the registry names no known level; give --level")?;
+        let policy =
+            self.policy().or(config["compatibilityPolicy"].as_str().and_then(Policy::parse)).unwrap_or(Policy::Strict);
+        let rules =
+            CheckRules { level, policy, subject: target.as_deref().or(Some(self.subject)), review: self.review };
+        let depth = if level.is_transitive() { Depth::Live } else { Depth::Latest };
         let group = self.group(&config).await?;
         let is_in_group = |version: &Value| {
             group.as_ref().is_none_or(|(name, value)| version["metadata"]["properties"][name] == *value)
         };
-        let earlier = registered::versions_where(self.client, self.subject, rules.depth(), is_in_group).await?;
-        rules.judge_in(self.subject, &History::new(new.clone(), earlier))
+        let earlier = registered::versions_where(self.client, self.subject, depth, is_in_group).await?;
+        let mut report =
+            rules.judge(&History { settings: self.settings.clone(), ..History::new(new.clone(), earlier) })?;
+        self.confirm_advice(new, &mut report).await?;
+        Ok(report)
+    }
+
+    /// Only the registry knows its content rules, and what the caller may do.
+    async fn confirm_advice(&self, new: &LinkedSchema, report: &mut SchemaReport) -> Result<(), Error> {
+        let dry_run = self.dry_run.clone().unwrap_or_else(|| {
+            let mut body = new.own.request(&new.registered);
+            body["pending"] = self.pending();
+            calls::rules::validate(self.subject, body)
+        });
+        report.advice.confirm(&self.client.typed(), &dry_run).await?;
+        report.name_remedies();
+        for_caller(
+            &self.client.typed(),
+            &self.review.reporter.given_flags(&REGISTRY_FLAGS),
+            &mut report.advice.ways_out,
+        )
+        .await
     }
 
     /// Returns the property that parts the versions into groups, with the value that the new version would have.
     async fn group<'c>(&self, config: &'c Value) -> Result<Option<(&'c str, Value)>, Error> {
         let Some(name) = config["compatibilityGroup"].as_str() else { return Ok(None) };
-        let own = match self.metadata {
+        let own = match &self.settings.metadata {
             Some(metadata) => metadata.clone().into(),
             None => match self.client.typed().call(calls::version(self.subject, "latest").whole()).await {
                 Err(failure) if failure.is_not_found() => Value::Null,

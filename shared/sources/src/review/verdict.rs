@@ -1,137 +1,186 @@
 //! The compatibility of a new schema with its earlier versions, by the code that the registry uses.
 
 use super::history::History;
-use super::{Finding, SchemaReport, UpgradeOrder};
+use super::{Finding, SchemaReport, Verdict};
 use crate::LinkedSchema;
-use crate::registered::Depth;
+use std::path::Path;
+
 use registrar_client::{Error, Reporter};
-use registrar_explain::{Explained, Explainer, Question, Version};
+use registrar_explain::{
+    ExampleSearch, Explainer, Question, Rename, SOURCE_FLAGS, Safety, SettingPlace, Situation, UpgradeOrder, Version,
+};
 use registrar_formats::review::Direction;
 use registrar_formats::{Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, ProtobufRules, compatibility_with};
 use registrar_model::{Level, Policy};
 use std::rc::Rc;
 
-/// What a schema is judged by.
-#[derive(Clone, Copy)]
-pub struct CheckRules {
-    /// The directions, and how many versions count.
-    pub level: Level,
-    /// The policy for JSON Schema.
-    pub policy: Policy,
-    /// Takes a warning.
+/// What all checks of one command share.
+pub struct Review {
+    /// The level of the command line.
+    pub level: Option<Level>,
+    /// The policy of the command line.
+    pub policy: Option<Policy>,
+    /// The renames that the user has named.
+    pub renames: Vec<Rename>,
+    /// The budget for examples.
+    pub examples: ExampleSearch,
+    /// Takes the lines for the user.
     pub reporter: &'static dyn Reporter,
 }
 
-impl CheckRules {
-    pub(crate) fn depth(self) -> Depth {
-        if self.level.is_transitive() { Depth::Live } else { Depth::Latest }
+impl Review {
+    /// Overrules no setting.
+    pub fn new(reporter: &'static dyn Reporter) -> Self {
+        Self { level: None, policy: None, renames: Vec::new(), examples: ExampleSearch::default(), reporter }
     }
 
-    /// Judges a schema whose subject is not known.
-    pub fn judge(self, history: &History) -> Result<SchemaReport, Error> {
-        self.judge_in("SUBJECT", history)
+    /// Judges a schema without a registry.
+    pub fn judge(&self, history: &History) -> Result<SchemaReport, Error> {
+        let settings = &history.settings;
+        let level = self.level.or(settings.level).unwrap_or(Level::Backward);
+        let policy = self.policy.or(settings.policy).unwrap_or(Policy::Strict);
+        let report = CheckRules { level, policy, subject: None, review: self }.judge(history)?;
+        Ok(settings.excuse(report, history.earlier.back(), &history.new, self.reporter))
     }
+}
 
+/// What a schema is judged by.
+#[derive(Clone, Copy)]
+pub(super) struct CheckRules<'a> {
+    pub(super) level: Level,
+    pub(super) policy: Policy,
+    /// The subject whose configuration counts where nothing overrules it.
+    pub(super) subject: Option<&'a str>,
+    pub(super) review: &'a Review,
+}
+
+impl CheckRules<'_> {
     /// Compares in both directions at every level, since the order of upgrades depends on both.
-    pub(crate) fn judge_in(self, subject: &str, history: &History) -> Result<SchemaReport, Error> {
-        let source = history.new.own.label.clone();
+    pub(super) fn judge(self, history: &History) -> Result<SchemaReport, Error> {
+        let own = &history.new.own;
+        let source = own.label.clone();
         let level = Some(self.level.name());
         // A registry returns a version that it has, whatever rules have come since.
         if history.is_unchanged && history.new.parsed().is_ok_and(|one| one.validate(false).is_ok()) {
             let upgrade = Some(UpgradeOrder::Any);
-            return Ok(SchemaReport { source, verdict: "compatible", level, upgrade, ..SchemaReport::default() });
+            return Ok(SchemaReport {
+                source,
+                verdict: Verdict::Compatible,
+                level,
+                upgrade,
+                ..SchemaReport::default()
+            });
         }
         let new = match history.new.validated() {
             Ok(new) => new,
-            Err(error) => return Ok(SchemaReport::invalid(&history.new.own, &error)),
+            Err(error) => return Ok(SchemaReport::invalid(own, &error)),
         };
         if history.earlier.is_empty() {
-            return Ok(SchemaReport { source, verdict: "new", ..SchemaReport::default() });
+            return Ok(SchemaReport { source, verdict: Verdict::New, ..SchemaReport::default() });
         }
         let new = Version::new(new, history.new.references.clone());
         let version = |old: &LinkedSchema| Ok(Version::new(old.parsed()?, old.references.clone()));
         let earlier = history.earlier.iter().rev().map(version).collect::<Result<Vec<_>, Error>>()?;
+        let report = SchemaReport { source, level, schema: Some(Rc::clone(own)), ..SchemaReport::default() };
         let mut comparer = Comparer {
             rules: self,
             new: &new,
-            explainer: Explainer::default(),
-            report: SchemaReport { source, level, ..SchemaReport::default() },
+            explainer: Explainer::new(&self.review.examples),
+            safety: Safety::default(),
+            report,
         };
-        let upgrade = Some(
-            match [Direction::Backward, Direction::Forward]
-                .map(|direction| comparer.reads(history, &earlier, direction))
-            {
-                [true, true] => UpgradeOrder::Any,
-                [true, false] => UpgradeOrder::ConsumersFirst,
-                [false, true] => UpgradeOrder::ProducersFirst,
-                [false, false] => UpgradeOrder::None,
-            },
-        );
-        let (report, own) = (comparer.report, &history.new.own);
+        for direction in [Direction::Backward, Direction::Forward] {
+            for (age, (old, linked)) in earlier.iter().zip(history.earlier.iter().rev()).enumerate() {
+                if !linked.has_texts_of(&history.new) {
+                    comparer.compare(old, &linked.own.label, direction, age == 0);
+                }
+            }
+        }
+        let mut report = SchemaReport { upgrade: comparer.safety.order(), ..comparer.report }.located_in(&history.new);
+        report.verdict = if report.findings.is_empty() { Verdict::Compatible } else { Verdict::Incompatible };
+        let has_own_warning = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
+        if !report.findings.is_empty() || has_own_warning || !self.review.renames.is_empty() {
+            report.advice = self.advice(history, &new, &earlier);
+            report.name_remedies();
+        }
+        SchemaReport::merge_causes(std::slice::from_mut(&mut report));
+        Ok(report)
+    }
+
+    fn advice(self, history: &History, new: &Version, earlier: &[Version]) -> registrar_explain::Advised {
+        let own = &history.new.own;
         let question = Question {
-            new: &new,
-            text: (!own.is_converted()).then_some(&own.text),
-            earlier: &earlier,
+            new,
+            text: &own.text,
+            is_as_written: !own.is_converted(),
+            earlier,
             level: self.level,
             policy: self.policy,
             protobuf: ProtobufRules::default(),
-            subject,
-            file: if own.file.is_some() { &own.label } else { "FILE" },
+            renames: &self.review.renames,
+            situation: &self.situation(history),
         };
-        let advice = question.advice(
-            &report
-                .findings
-                .iter()
-                .chain(&report.warnings)
-                .filter_map(|one| one.explanation.as_ref())
-                .collect::<Vec<_>>(),
-        );
-        let verdict = if report.findings.is_empty() { "compatible" } else { "incompatible" };
-        let mut report = SchemaReport { verdict, upgrade, advice, schema: Some(Rc::clone(own)), ..report }
-            .located_among(&history.new);
-        SchemaReport::merge_causes(std::slice::from_mut(&mut report));
-        Ok(report)
+        question.advice()
+    }
+
+    fn situation(self, History { new, settings, .. }: &History) -> Situation {
+        let place = |has_flag: bool, configured: Option<&SettingPlace>| match (configured, self.subject) {
+            _ if has_flag => SettingPlace::Flag,
+            (None | Some(SettingPlace::Project(_, None)), Some(subject)) => SettingPlace::Subject(subject.to_owned()),
+            (Some(place), _) => place.clone(),
+            (None, None) => SettingPlace::Flag,
+        };
+        let is_file = new.own.file.as_ref().is_some_and(|file| Path::new(&file.label).is_file());
+        Situation {
+            level: place(self.review.level.is_some(), settings.level_place.as_ref()),
+            policy: place(self.review.policy.is_some(), settings.policy_place.as_ref()),
+            subject: self.subject.map(str::to_owned),
+            file: if is_file { new.own.label.clone() } else { "FILE".to_owned() },
+            flags: self.review.reporter.given_flags(&SOURCE_FLAGS),
+        }
     }
 }
 
 /// Collects the findings and warnings of one schema.
 struct Comparer<'a> {
-    rules: CheckRules,
+    rules: CheckRules<'a>,
     new: &'a Version,
     explainer: Explainer,
+    safety: Safety,
     report: SchemaReport,
 }
 
 impl Comparer<'_> {
-    /// Returns whether there is no difference in this direction, whether the level regards it or not.
-    fn reads(&mut self, history: &History, earlier: &[Version], direction: Direction) -> bool {
+    fn compare(&mut self, old: &Version, label: &str, direction: Direction, is_latest: bool) {
         let counts = direction.arrange(self.rules.level.checks_backward(), self.rules.level.checks_forward()).0;
-        let mut reads = true;
-        for (age, (old, linked)) in earlier.iter().zip(history.earlier.iter().rev()).enumerate() {
-            let against = |finding| Finding {
-                against: Some(linked.own.label.clone()),
-                direction: Some(direction.name()),
-                ..finding
-            };
-            if old.schema.schema_type() != self.new.schema.schema_type() {
-                let finding =
-                    Finding::new("SCHEMA_TYPE_CHANGED", "The versions have different languages; use a new subject");
-                self.report.findings.extend(counts.then(|| against(finding)));
-                reads = false;
-                continue;
-            }
-            let differences = self.differences(old, direction, &linked.own.label);
-            reads &= differences.is_empty();
-            // Old data stay in a topic at any level, so their losses always count.
-            let warns = age == 0 && (counts || direction == Direction::Backward) && !linked.has_texts_of(&history.new);
-            let counted = if counts { &differences[..] } else { &[] };
-            if warns || !counted.is_empty() {
-                let Explained { breaks, losses } = self.explainer.explain(self.new, old, direction, counted);
-                self.report.findings.extend(breaks.into_iter().map(Finding::explained).map(against));
-                self.report.warnings.extend(losses.into_iter().filter(|_| warns).map(Finding::explained).map(against));
-            }
+        let against =
+            |finding| Finding { against: Some(label.to_owned()), direction: Some(direction.name()), ..finding };
+        if old.schema.schema_type() != self.new.schema.schema_type() {
+            let finding =
+                Finding::new("SCHEMA_TYPE_CHANGED", "The versions have different languages; use a new subject");
+            self.report.findings.extend(counts.then(|| against(finding)));
+            return self.safety.harm(direction);
         }
-        reads
+        let mut differences = self.differences(old, direction, label);
+        if !differences.is_empty() {
+            self.safety.harm(direction);
+        }
+        if !counts {
+            differences.clear();
+        }
+        // Old data stay in a topic at any level, so their losses always count.
+        let warns = is_latest && (counts || direction == Direction::Backward);
+        if !warns && differences.is_empty() && self.safety.is_harmed(direction) {
+            return;
+        }
+        let mut found = self.explainer.explain(self.new, old, direction, &differences);
+        self.safety.regard((self.new, old), direction, (self.rules.policy, &found), &self.explainer);
+        self.explainer.examples.illustrate(self.new, old, &mut found.breaks);
+        self.report.findings.extend(found.breaks.into_iter().map(Finding::explained).map(against));
+        if warns {
+            self.explainer.examples.illustrate(self.new, old, &mut found.losses);
+            self.report.warnings.extend(found.losses.into_iter().map(Finding::explained).map(against));
+        }
     }
 
     fn differences(&self, old: &Version, direction: Direction, label: &str) -> Vec<Difference> {
@@ -139,7 +188,7 @@ impl Comparer<'_> {
         let differences = compatibility_with(self.rules.policy, ProtobufRules::default(), reader, writer);
         let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
         if differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES {
-            self.rules.reporter.warn(&format!(
+            self.rules.review.reporter.warn(&format!(
                 "the {} comparison with {label} stops after {} differences",
                 direction.name(),
                 differences.len()

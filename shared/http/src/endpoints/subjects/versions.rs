@@ -11,6 +11,7 @@ use crate::protocol::parameters::{
     CURSOR, DELETED, FIND_TAGS, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, PERMANENT, REFERENCE_FORMAT,
 };
 use crate::protocol::shape::Shape::{Integer, List, Named};
+use crate::protocol::warnings;
 use crate::service::call::{Answer, Answered, Call, json, json_page};
 use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
@@ -21,6 +22,7 @@ use registrar_api::ErrorCode::{
     LegacyIncompatible, Referenced, SchemaTooLarge, SubjectAssociated, SubjectNotFound, VersionNotFound,
     VersionNotSoftDeleted, VersionSoftDeleted,
 };
+use registrar_model::SchemaType;
 use registrar_registry::{RegisterOptions, VersionFilter, VersionOptions};
 
 const GROUP: &str = "Versions";
@@ -92,8 +94,14 @@ async fn register(call: Call) -> Answer {
         force: call.query.flag(&FORCE_REGISTER),
         ..RegisterOptions::default()
     };
+    let text = request.schema.clone();
     let registered = call.registry().register(&call.subject(), request, &options).await?;
-    Ok(json(&show_registered(&registered))?
+    let warning = match text {
+        None => warnings::about_envelope(&call.body),
+        Some(text) if registered.content.schema_type == SchemaType::Avro => warnings::about_attributes(&text),
+        Some(_) => None,
+    };
+    Ok(Answered { warning, ..json(&show_registered(&registered))? }
         .about(registered.version, registered.state)
         .using_id(call.subject().context(), registered.id))
 }

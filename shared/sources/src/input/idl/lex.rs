@@ -1,5 +1,7 @@
 //! The tokens of Avro IDL.
 
+use crate::invalid::InvalidText;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     /// A name or a keyword, with its dots and without backticks.
@@ -22,10 +24,10 @@ pub(super) struct Token {
 }
 
 /// Returns the tokens, of which the last is `End`.
-pub(super) fn tokens(text: &str) -> Result<Vec<Token>, String> {
+pub(super) fn tokens(text: &str) -> Result<Vec<Token>, InvalidText> {
     let (mut rest, mut line, mut doc, mut all) = (text, 1, None, Vec::new());
     while let Some(first) = rest.chars().next().filter(|&first| first != '\u{1a}') {
-        let at = |why: String| format!("{why} at line {line}");
+        let at = |why: String| InvalidText::at_line(line, why);
         let length = if first.is_whitespace() {
             first.len_utf8()
         } else if rest.starts_with("//") {

@@ -3,6 +3,7 @@
 mod lex;
 
 use super::json::{list, object, quoted};
+use crate::invalid::InvalidText;
 use lex::{Kind, Token};
 
 /// Types and values nest at most so deep, since the parser recurses.
@@ -48,7 +49,7 @@ struct FieldType {
     is_optional: bool,
 }
 
-pub(super) fn parse(text: &str) -> Result<IdlFile, String> {
+pub(super) fn parse(text: &str) -> Result<IdlFile, InvalidText> {
     let mut tokens = lex::tokens(text)?;
     tokens.reverse();
     let next = tokens.pop().ok_or("the file is empty")?;
@@ -78,8 +79,8 @@ impl Parser {
         }
     }
 
-    fn expected<T>(&self, what: &str) -> Result<T, String> {
-        Err(format!("expected {what} at line {}", self.next.line))
+    fn expected<T>(&self, what: &str) -> Result<T, InvalidText> {
+        Err(InvalidText::at_line(self.next.line, format!("expected {what}")))
     }
 
     fn takes(&mut self, sign: char) -> bool {
@@ -98,24 +99,28 @@ impl Parser {
         is_next
     }
 
-    fn sign(&mut self, sign: char) -> Result<(), String> {
+    fn sign(&mut self, sign: char) -> Result<(), InvalidText> {
         if self.takes(sign) { Ok(()) } else { self.expected(&format!("`{sign}`")) }
     }
 
-    fn name(&mut self) -> Result<String, String> {
+    fn name(&mut self) -> Result<String, InvalidText> {
         let (Kind::Word(name) | Kind::Quoted(name)) = self.next.kind.clone() else { return self.expected("a name") };
         self.advance();
         Ok(name)
     }
 
-    fn text(&mut self) -> Result<String, String> {
+    fn text(&mut self) -> Result<String, InvalidText> {
         let Kind::Text(text) = self.next.kind.clone() else { return self.expected("a string") };
         self.advance();
         Ok(text)
     }
 
     /// Reads items with commas between them, and the sign that ends them.
-    fn until<T>(&mut self, end: char, item: impl Fn(&mut Self) -> Result<T, String>) -> Result<Vec<T>, String> {
+    fn until<T>(
+        &mut self,
+        end: char,
+        item: impl Fn(&mut Self) -> Result<T, InvalidText>,
+    ) -> Result<Vec<T>, InvalidText> {
         let mut items = Vec::new();
         while !self.takes(end) {
             if !items.is_empty() && !self.takes(',') {
@@ -126,7 +131,7 @@ impl Parser {
         Ok(items)
     }
 
-    fn nested<T>(&mut self, read: impl Fn(&mut Self) -> Result<T, String>) -> Result<T, String> {
+    fn nested<T>(&mut self, read: impl Fn(&mut Self) -> Result<T, InvalidText>) -> Result<T, InvalidText> {
         if self.depth == MAX_DEPTH {
             return self.expected(&format!("at most {MAX_DEPTH} levels"));
         }
@@ -136,7 +141,7 @@ impl Parser {
         result
     }
 
-    fn whole_file(&mut self) -> Result<(), String> {
+    fn whole_file(&mut self) -> Result<(), InvalidText> {
         if self.takes_word("namespace") {
             self.file.namespace = self.name()?;
             self.sign(';')?;
@@ -169,7 +174,7 @@ impl Parser {
         if is_in_protocol { self.expected("`}`") } else { Ok(()) }
     }
 
-    fn protocol_head(&mut self, annotations: &Members) -> Result<(), String> {
+    fn protocol_head(&mut self, annotations: &Members) -> Result<(), InvalidText> {
         let name = self.name()?;
         let annotated = annotations.iter().find(|(key, _)| key == "namespace").map(|(_, json)| json.trim_matches('"'));
         name.rsplit_once('.')
@@ -180,7 +185,7 @@ impl Parser {
         self.sign('{')
     }
 
-    fn import(&mut self) -> Result<(), String> {
+    fn import(&mut self) -> Result<(), InvalidText> {
         let (line, is_idl) = (self.next.line, self.takes_word("idl"));
         if !is_idl && !self.takes_word("schema") && !self.takes_word("protocol") {
             return self.expected("idl, schema or protocol");
@@ -191,7 +196,7 @@ impl Parser {
     }
 
     /// Reads a message of a protocol, which no schema contains.
-    fn message(&mut self) -> Result<(), String> {
+    fn message(&mut self) -> Result<(), InvalidText> {
         self.full_type()?;
         self.name()?;
         self.sign('(')?;
@@ -203,7 +208,7 @@ impl Parser {
         self.sign(';')
     }
 
-    fn declaration(&mut self, kind: &str, doc: Option<String>, annotations: Members) -> Result<String, String> {
+    fn declaration(&mut self, kind: &str, doc: Option<String>, annotations: Members) -> Result<String, InvalidText> {
         let mut members = vec![member("type", quoted(kind)), member("name", quoted(&self.name()?))];
         members.extend(doc.map(|doc| member("doc", quoted(&doc))));
         if kind == "fixed" {
@@ -225,7 +230,7 @@ impl Parser {
         Ok(object(members.into_iter().chain(annotations)))
     }
 
-    fn fields(&mut self) -> Result<String, String> {
+    fn fields(&mut self) -> Result<String, InvalidText> {
         self.sign('{')?;
         let mut fields = Vec::new();
         while !self.takes('}') {
@@ -239,7 +244,7 @@ impl Parser {
         Ok(list(fields))
     }
 
-    fn variable(&mut self, kind: &FieldType, shared_doc: Option<&str>) -> Result<String, String> {
+    fn variable(&mut self, kind: &FieldType, shared_doc: Option<&str>) -> Result<String, InvalidText> {
         let (doc, mut annotations, name) = (self.next.doc.take(), self.annotations()?, self.name()?);
         let default = if self.takes('=') { Some(self.value()?) } else { None };
         let mut members = vec![member("name", quoted(&name)), member("type", kind.with_default(default.as_deref()))];
@@ -252,7 +257,7 @@ impl Parser {
         Ok(object(members.into_iter().chain(annotations)))
     }
 
-    fn annotations(&mut self) -> Result<Members, String> {
+    fn annotations(&mut self) -> Result<Members, InvalidText> {
         let mut all = Members::new();
         while self.takes('@') {
             let name = self.name()?;
@@ -263,7 +268,7 @@ impl Parser {
         Ok(all)
     }
 
-    fn full_type(&mut self) -> Result<FieldType, String> {
+    fn full_type(&mut self) -> Result<FieldType, InvalidText> {
         let (annotations, line) = (self.annotations()?, self.next.line);
         let json = match self.built_in_type()? {
             Some(members) if members.len() == 1 && annotations.is_empty() => members[0].1.clone(),
@@ -274,14 +279,14 @@ impl Parser {
                 list(self.until('}', Self::full_type)?.iter().map(|branch| branch.with_default(None)))
             }
             None if !annotations.is_empty() => {
-                return Err(format!("the name of a type cannot have annotations at line {line}"));
+                return Err(InvalidText::at_line(line, "the name of a type cannot have annotations"));
             }
             None => quoted(&self.name()?),
         };
         Ok(FieldType { json, is_optional: self.takes('?') })
     }
 
-    fn built_in_type(&mut self) -> Result<Option<Members>, String> {
+    fn built_in_type(&mut self) -> Result<Option<Members>, InvalidText> {
         let typed = |name: &str| member("type", quoted(name));
         if let Some(name) = super::protocol::PRIMITIVES.into_iter().find(|name| self.takes_word(name)) {
             return Ok(Some(vec![typed(name)]));
@@ -307,7 +312,7 @@ impl Parser {
         Ok(Some(vec![typed("bytes"), member("logicalType", quoted("decimal")), precision, scale]))
     }
 
-    fn value(&mut self) -> Result<String, String> {
+    fn value(&mut self) -> Result<String, InvalidText> {
         if self.takes('[') {
             return self.until(']', Self::value).map(list);
         }

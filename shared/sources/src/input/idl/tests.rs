@@ -56,6 +56,6 @@ fn an_error_names_its_line() {
         ("import \"a.avdl\";", "expected idl, schema or protocol at line 1"),
         (&deep, "expected at most 200 levels at line 1"),
     ] {
-        assert_eq!(parse(text).err().as_deref(), Some(expected));
+        assert_eq!(parse(text).err().map(|error| error.to_string()).as_deref(), Some(expected));
     }
 }

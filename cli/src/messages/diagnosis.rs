@@ -1,0 +1,84 @@
+//! What has probably happened to a message that cannot be decoded.
+
+use super::records::WrittenAs;
+use crate::failure::Failure;
+use crate::terminal::Terminal;
+use clap::ValueEnum;
+use registrar_client::Reporter;
+use registrar_codecs::{Guess, after_tombstone};
+use registrar_explain::REGISTRY_FLAGS;
+use registrar_text::Command;
+
+/// The bytes of a prefix with a guid.
+const GUID_PREFIX_BYTES: usize = 17;
+pub(super) const REPLACED: &str = "it was probably converted to UTF-8 text, which has put U+FFFD (EF BF BD) in place of other bytes; read the record again as bytes";
+pub(super) const WIDENED: &str =
+    "it was probably converted from Latin-1 to UTF-8 text; iconv -f UTF-8 -t LATIN1 undoes that";
+
+/// The input that is being read.
+#[derive(Clone)]
+pub(crate) struct Origin {
+    pub(crate) file: String,
+    pub(crate) format: WrittenAs,
+}
+
+pub(super) fn because(failure: &Failure, cause: impl std::fmt::Display) -> Failure {
+    failure.exit.because(format!("{failure}; {cause}"))
+}
+
+impl Origin {
+    /// Adds what the bytes of a value probably are to the failure to find their schema.
+    pub(super) fn guessed(&self, failure: Failure, bytes: &[u8]) -> Failure {
+        // Avro without a prefix often begins with these bytes too, for null, false and true.
+        let is_unlikely_prefix =
+            matches!(bytes, [0, 1..=255, ..]) || (bytes.first() == Some(&1) && bytes.len() < GUID_PREFIX_BYTES);
+        match Guess::of(bytes).or(is_unlikely_prefix.then_some(Guess::BareAvro)) {
+            Some(guess @ (Guess::BareAvro | Guess::BareProtobuf)) => {
+                because(&failure, format_args!("{guess}: {}", self.bare_command()))
+            }
+            Some(guess) => because(&failure, guess),
+            None => failure,
+        }
+    }
+
+    pub(super) fn read_as(&self, format: WrittenAs) -> Self {
+        Self { format, ..self.clone() }
+    }
+
+    fn bare_command(&self) -> Command {
+        let mut command = Command::new("decode", &[&self.file]).flags(["--bare"]);
+        if let Some(format) = self.format.to_possible_value() {
+            command = command.flag("--format", format.get_name());
+        }
+        let schema = Terminal::Normal.given_flags(&["--id", "--guid", "--subject", "--version"]);
+        command = if schema.is_empty() { command.flag("--id", "N") } else { command.flags(schema) };
+        command.flags(Terminal::Normal.given_flags(&REGISTRY_FLAGS))
+    }
+}
+
+/// A line feed is both an empty record and the tag of Protobuf's first field, if that is a text or a message.
+pub(super) fn is_protobuf_after_line_feed(input: &[u8]) -> bool {
+    if !input.starts_with(b"\n") {
+        return false;
+    }
+    let rest = std::iter::successors(Some(input), |bytes| after_tombstone(bytes)).last().unwrap_or(input);
+    let begins_record = match rest {
+        []
+        | [0, 0, ..]
+        | [3, 0 | 5, ..]
+        | [b'0', b'0'..=b'3', ..]
+        | [b'A', b'A' | b'Q' | b'w', ..]
+        | [b'{', b'"' | b'\n', ..] => true,
+        [1, first, ..] => rest.len() >= GUID_PREFIX_BYTES && !first.is_ascii_alphanumeric(),
+        _ => false,
+    };
+    !begins_record && Guess::of(input) == Some(Guess::BareProtobuf)
+}
+
+/// Returns the bytes of which a conversion from Latin-1 to UTF-8 would have made these.
+pub(super) fn narrowed(bytes: &[u8]) -> Option<Vec<u8>> {
+    if bytes.is_ascii() {
+        return None;
+    }
+    str::from_utf8(bytes).ok()?.chars().map(|letter| u8::try_from(letter).ok()).collect()
+}

@@ -1,0 +1,86 @@
+//! Which edit is tried for a cause, and what it does to old values.
+
+use registrar_formats::SchemaType;
+use registrar_formats::review::{Cause, Edit, Site};
+
+/// How far the edits of one attempt may go.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Licence {
+    /// Every old value keeps its meaning and its name.
+    Harmless,
+    /// The change stays, at the cost of old values or of a wider type.
+    Costly,
+    /// What cannot stay becomes as it was.
+    TakingBack,
+}
+
+/// What is done to a declaration.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(crate) enum Treatment {
+    Edit(Edit),
+    /// The type becomes a union with the type that it has in an earlier version.
+    Widen,
+    /// It becomes what it is in an earlier version.
+    Restore,
+}
+
+/// A treatment of one declaration.
+#[derive(Clone)]
+pub(crate) struct Cure {
+    pub(crate) site: Site,
+    /// The dotted name of the field or type.
+    pub(crate) name: String,
+    pub(crate) treatment: Treatment,
+    /// The position of the earlier version, the newest first.
+    pub(crate) age: usize,
+    /// What it costs, if anything.
+    pub(crate) effect: Option<String>,
+}
+
+impl Cure {
+    /// An alias is never chosen here, since only a rename makes one.
+    pub(crate) fn of(cause: &Cause, age: usize, licence: Licence) -> Option<Self> {
+        let name = if cause.name.is_empty() { "the schema" } else { &cause.name };
+        let changes_type = matches!(cause.kind, "TYPE_MISMATCH" | "MISSING_UNION_BRANCH" | "TYPE_CHANGED");
+        let (treatment, effect) = match (&cause.edit, licence) {
+            _ if cause.site.reference.is_some() => return None,
+            (Some(edit @ (Edit::Optional | Edit::Reserve(_))), _) if cause.doubt.is_none() => {
+                (Treatment::Edit(edit.clone()), None)
+            }
+            _ if licence == Licence::Harmless || cause.difference.is_none() => return None,
+            (Some(Edit::Optional), _) => (Treatment::Edit(Edit::Optional), cause.doubt.clone()),
+            (Some(Edit::Alias(old)), _) if cause.site.member.is_some() => {
+                (Treatment::Edit(Edit::Optional), Some(format!("{name} does not get the values of {old}")))
+            }
+            (Some(edit @ Edit::EnumDefault(symbol)), Licence::Costly) => {
+                (Treatment::Edit(edit.clone()), Some(format!("the removed symbols of {name} are read as {symbol}")))
+            }
+            (Some(edit @ Edit::Renumber(..)), Licence::Costly) => {
+                (Treatment::Edit(edit.clone()), Some(format!("{name} is empty in old messages")))
+            }
+            (None, Licence::Costly) if changes_type => {
+                (Treatment::Widen, Some(format!("consumers must then handle both types of {name}")))
+            }
+            (_, Licence::TakingBack) => (Treatment::Restore, None),
+            _ => return None,
+        };
+        Some(Self { site: cause.site.clone(), name: name.to_owned(), treatment, age, effect })
+    }
+
+    /// Returns what the declaration becomes, as a noun phrase.
+    pub(crate) fn outcome(&self, schema_type: SchemaType) -> String {
+        let name = &self.name;
+        match &self.treatment {
+            Treatment::Edit(Edit::Optional) if schema_type == SchemaType::Avro => {
+                format!("{name} as nullable, with the default null")
+            }
+            Treatment::Edit(Edit::Optional) => format!("{name} as optional"),
+            Treatment::Edit(Edit::Alias(old)) => format!("{name} with the alias {old}"),
+            Treatment::Edit(Edit::EnumDefault(symbol)) => format!("{name} with the default {symbol}"),
+            Treatment::Edit(Edit::Reserve(number)) => format!("the number {number} reserved"),
+            Treatment::Edit(Edit::Renumber(old, _)) => format!("{name} with a new number, and {old} reserved"),
+            Treatment::Widen => format!("{name} as a union of its new and its old type"),
+            Treatment::Restore => format!("the change of {name} taken back"),
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Edits of a user's file, which leave its other bytes as they are.
+
+mod avro;
+mod file;
+mod json;
+mod protobuf;
+
+use crate::cure::{Cure, Treatment};
+use crate::explanation::Version;
+use file::{File, Splice};
+use registrar_formats::{Budget, Exceeded, SchemaType};
+use std::collections::{HashMap, HashSet};
+
+/// Returns the edited text, and the cures that it has. The others are of a declaration that is not found or cannot be edited.
+pub(crate) fn applied(
+    schema_type: SchemaType,
+    text: &str,
+    mut waiting: Vec<Cure>,
+    earlier: &[Version],
+    budget: &mut Budget,
+) -> Result<(String, Vec<Cure>), Exceeded> {
+    let mut text = text.to_owned();
+    let mut done = Vec::new();
+    let mut old_files = HashMap::new();
+    let mut renumbered = HashMap::new();
+    // Each pass makes the edits that do not touch each other.
+    while !waiting.is_empty() {
+        budget.spend(text.len() + waiting.len().pow(2) / 2)?;
+        let file = File::new(schema_type, &text);
+        let mut splices = Vec::new();
+        let mut sites = HashSet::new();
+        for cure in std::mem::take(&mut waiting) {
+            let old =
+                old_files.entry(cure.age).or_insert_with(|| File::new(schema_type, earlier[cure.age].schema.text()));
+            let Some(own) =
+                splices_of(schema_type, (&file, old), &cure, renumbered.entry(cure.site.owner.clone()).or_default())
+            else {
+                continue;
+            };
+            if own.iter().any(|one| splices.iter().any(|other| touch(one, other))) || !sites.insert(cure.site.clone()) {
+                waiting.push(cure);
+            } else {
+                splices.extend(own);
+                done.push(cure);
+            }
+        }
+        text = spliced(&text, splices);
+    }
+    Ok((text, done))
+}
+
+fn splices_of(
+    schema_type: SchemaType,
+    (file, old): (&File<'_>, &File<'_>),
+    cure: &Cure,
+    renumbered: &mut i32,
+) -> Option<Vec<Splice>> {
+    let site = &cure.site;
+    match (schema_type, &cure.treatment) {
+        (SchemaType::Avro, Treatment::Edit(edit)) => file.avro(site, edit),
+        (SchemaType::Avro, Treatment::Widen) => file.widened_avro(site, old),
+        (SchemaType::Avro, Treatment::Restore) => file.restored_avro(site, old),
+        (SchemaType::Json, Treatment::Edit(_)) => file.not_required(&site.owner),
+        (SchemaType::Json, Treatment::Widen) => file.widened_json(&site.owner, old),
+        (SchemaType::Json, Treatment::Restore) => file.restored_json(&site.owner, old),
+        (SchemaType::Protobuf, Treatment::Edit(edit)) => file.protobuf(site, edit, renumbered),
+        (SchemaType::Protobuf, Treatment::Widen) => None,
+        (SchemaType::Protobuf, Treatment::Restore) => file.restored_protobuf(site, old),
+    }
+}
+
+/// Two insertions at one place do not disturb each other, and neither do two removals side by side.
+fn touch((one, one_text): &Splice, (other, other_text): &Splice) -> bool {
+    if one_text.is_empty() && other_text.is_empty() {
+        return one.start < other.end && other.start < one.end;
+    }
+    one.start <= other.end && other.start <= one.end && !(one.is_empty() && other.is_empty())
+}
+
+fn spliced(text: &str, mut splices: Vec<Splice>) -> String {
+    splices.sort_by_key(|(bytes, _)| (bytes.start, bytes.end));
+    let mut result = String::new();
+    let mut copied = 0;
+    for (bytes, new) in splices {
+        result.extend([&text[copied..bytes.start.max(copied)], &new]);
+        copied = bytes.end.max(copied);
+    }
+    result + &text[copied..]
+}

@@ -1,0 +1,93 @@
+//! An edited text that has passed the check.
+
+use crate::explanation::MAX_LINE_CHARS;
+use crate::rename::Rename;
+use registrar_formats::SchemaType;
+use registrar_formats::json_text::indented;
+use registrar_formats::review::Site;
+use registrar_text::{LineEdit, rewritten};
+use serde::Serialize;
+use similar::{ChangeTag, TextDiff};
+use std::fmt;
+
+/// An edited text.
+#[derive(Clone, Debug)]
+pub struct Fix {
+    /// The whole text.
+    pub schema: String,
+    /// The hunks of a unified diff.
+    pub diff: String,
+    /// The same for people, with long lines broken.
+    pub shown: String,
+    /// Why it is not applied without being asked for.
+    pub objection: Option<Objection>,
+    /// The renames of the user that it carries out.
+    pub renames: Vec<Rename>,
+    /// Whether the text is that of the user's file, and not a translation of IDL or YAML.
+    pub is_of_file: bool,
+    /// Each edited declaration, and what becomes of it.
+    pub(crate) cures: Vec<(Site, String)>,
+}
+
+/// Why an edit is only offered.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Objection {
+    /// It is right only if these are renames.
+    Guess(Vec<Rename>),
+    /// Old values are lost or read differently, or consumers get other types.
+    Effects(Vec<String>),
+    /// It takes back the change, or a part of it.
+    TakesBack,
+}
+
+impl fmt::Display for Objection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Guess(renames) => {
+                let flags: Vec<_> = renames.iter().map(|one| format!("--rename {one}")).collect();
+                write!(f, "a rename is a guess until you give {}", flags.join(" "))
+            }
+            Self::Effects(effects) => f.write_str(&effects.join(", and ")),
+            Self::TakesBack => f.write_str("the edit that passes takes the change back"),
+        }
+    }
+}
+
+impl Serialize for Fix {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let loses = self.objection.as_ref().map(ToString::to_string);
+        serde_json::json!({"schema": self.schema, "diff": self.diff, "loses": loses}).serialize(serializer)
+    }
+}
+
+fn hunks(old: &str, new: &str, context: usize) -> String {
+    TextDiff::from_lines(old, new).unified_diff().context_radius(context).missing_newline_hint(false).to_string()
+}
+
+/// Returns the diff for programs and that for people. A serializer sends its schema on one line, in which nobody would find the edit.
+pub(crate) fn diffs(schema_type: SchemaType, old: &str, new: &str) -> (String, String) {
+    let diff = hunks(old, new, 0);
+    if diff.lines().all(|line| line.len() <= MAX_LINE_CHARS) {
+        return (diff.clone(), diff);
+    }
+    let broken =
+        |text: &str| if schema_type == SchemaType::Protobuf { text.replace(';', ";\n") } else { indented(text) };
+    (diff, hunks(&broken(old), &broken(new), 2))
+}
+
+impl Fix {
+    /// Returns the bytes of a file after the edit, in its own encoding and with its line ends. `text` is the file as it was checked.
+    pub fn applied_to(&self, file: &[u8], text: &str) -> Vec<u8> {
+        let diff = TextDiff::from_lines(text, &self.schema);
+        let edits = diff.iter_all_changes().map(|change| match change.tag() {
+            ChangeTag::Equal => LineEdit::Keep,
+            ChangeTag::Delete => LineEdit::Remove,
+            ChangeTag::Insert => LineEdit::Add(change.value()),
+        });
+        rewritten(file, &edits.collect::<Vec<_>>())
+    }
+
+    pub(crate) fn summary(&self) -> String {
+        self.cures.iter().map(|(_, what)| what.as_str()).collect::<Vec<_>>().join(", and ")
+    }
+}

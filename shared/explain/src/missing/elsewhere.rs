@@ -1,0 +1,144 @@
+//! The other subject that has a schema.
+
+use super::{Lookup, MAX_PLACES, references};
+use crate::registry::{Registry, is_hidden, users_of, visible};
+use registrar_client::{calls, next_query};
+use registrar_formats::review::{SubschemaRole, outline};
+use registrar_formats::{Schema, guid};
+use registrar_model::{ContextName, SchemaContent, Subject};
+use std::collections::HashSet;
+
+const MAX_TERMS: usize = 12;
+const MAX_TERM_BYTES: usize = 60;
+
+impl Lookup {
+    /// Says which subject has the schema, and how the producer gets there.
+    pub(super) async fn elsewhere<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Option<String>, R::Error> {
+        let record = record_name(sent);
+        for other in self.candidates(registry, sent, &record).await? {
+            for normalize in [false, true] {
+                let call = calls::look_up(&other, self.body()).flag("normalize", normalize);
+                let Some(found) = visible(registry, call).await? else { continue };
+                let other = if found.subject.is_empty() { other } else { Subject::parse(&found.subject) };
+                let way = way_to(&self.subject, &other, &record);
+                return Ok(Some(format!(
+                    "This schema is version {} of {other}; {way}, or register it here too.",
+                    found.version
+                )));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns the subjects that are worth a lookup. The indexes find them among any number, but other registries have only the list.
+    async fn candidates<R: Registry>(
+        &self,
+        registry: &R,
+        sent: &Schema,
+        record: &str,
+    ) -> Result<Vec<Subject>, R::Error> {
+        let listed = visible(registry, calls::subjects()).await?.unwrap_or_default();
+        let listed = listed.iter().map(|name| Subject::parse(name)).collect();
+        let distance = |other: &Subject| (topic(other, record) != topic(&self.subject, record), other.name() != record);
+        let mut seen = HashSet::from([self.subject.clone()]);
+        let mut all = Vec::new();
+        for mut found in [self.with_same_guid(registry, sent).await?, with_same_names(registry, sent).await?, listed] {
+            found.sort_by_cached_key(distance);
+            all.extend(found.into_iter().filter(|other| seen.insert(other.clone())).take(MAX_PLACES));
+        }
+        all.sort_by_cached_key(distance);
+        Ok(all)
+    }
+
+    async fn with_same_guid<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Vec<Subject>, R::Error> {
+        let mut all = Vec::new();
+        for form in [sent.clone()].into_iter().chain(sent.normalized()) {
+            let content = SchemaContent {
+                schema_type: form.schema_type(),
+                text: form.text().to_owned(),
+                references: references(&self.schema),
+                metadata: None,
+                rule_set: None,
+            };
+            let ids = visible(registry, calls::ids_of_guid(guid(&content))).await?.unwrap_or_default();
+            for one in ids.iter().take(MAX_PLACES) {
+                let Some(context) = ContextName::parse_lenient(&one.context) else { continue };
+                all.extend(users_of(registry, &context, one.id, false).await?.into_iter().map(|(subject, _)| subject));
+            }
+        }
+        Ok(all)
+    }
+}
+
+/// Metadata and references change the guid, so the search is asked for the names in the schema.
+async fn with_same_names<R: Registry>(registry: &R, sent: &Schema) -> Result<Vec<Subject>, R::Error> {
+    let mut all = Vec::new();
+    let mut call = calls::search(&search_terms(sent)).with("subjectPrefix", ":*:");
+    for _ in 0..MAX_PLACES {
+        let response = registry.respond(&call).await?;
+        if is_hidden(response.status().as_u16()) {
+            break;
+        }
+        all.extend(registry.read(&call, &response)?.iter().map(|found| Subject::parse(&found.subject)));
+        all.dedup();
+        match next_query(response.headers()) {
+            Some(query) if all.len() < MAX_PLACES => call.path = format!("/search?{query}"),
+            _ => break,
+        }
+    }
+    Ok(all)
+}
+
+fn search_terms(sent: &Schema) -> String {
+    let Ok(outline) = outline(sent) else { return String::new() };
+    let is_json = matches!(sent, Schema::Json(_));
+    let first = outline.types.iter().find(|one| is_json || matches!(&*one.head.kind, "record" | "message"));
+    let fields = first
+        .iter()
+        .flat_map(|one| &one.fields)
+        .filter(|field| !is_json || field.facts.role == SubschemaRole::Property);
+    let namespace = if is_json { None } else { outline.namespace.as_deref() };
+    let names = outline
+        .name
+        .as_deref()
+        .into_iter()
+        .chain(namespace)
+        .chain(fields.filter_map(|field| field.name.rsplit('/').next()));
+    let is_term = |name: &&str| {
+        name.len() <= MAX_TERM_BYTES && name.chars().all(|letter| letter.is_alphanumeric() || "_.".contains(letter))
+    };
+    names.filter(is_term).take(MAX_TERMS).collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the name by which the record strategies know a schema.
+fn record_name(schema: &Schema) -> String {
+    let Ok(outline) = outline(schema) else { return String::new() };
+    let namespace = if matches!(schema, Schema::Json(_)) { None } else { outline.namespace };
+    namespace.into_iter().chain(outline.name).collect::<Vec<_>>().join(".")
+}
+
+fn topic<'a>(subject: &'a Subject, record: &str) -> &'a str {
+    let name = subject.name();
+    ["value", "key", record].into_iter().find_map(|end| name.strip_suffix(end)?.strip_suffix('-')).unwrap_or(name)
+}
+
+fn way_to(asked: &Subject, other: &Subject, record: &str) -> String {
+    if asked.context() != other.context() {
+        let place = if other.context().is_default() {
+            "no context".to_owned()
+        } else {
+            format!("the path /contexts/{}", other.context().as_str())
+        };
+        return format!("give the producer's registry URL {place}");
+    }
+    let is_of_record = |subject: &Subject| !record.is_empty() && subject.name().ends_with(record);
+    let strategy = match (is_of_record(asked), is_of_record(other)) {
+        _ if other.name() == record => "RecordNameStrategy",
+        (_, true) if topic(asked, record) == topic(other, record) || asked.name() == record => {
+            "TopicRecordNameStrategy"
+        }
+        (true, false) => "TopicNameStrategy",
+        _ => return "check the producer's topic and whether this is its key or its value".to_owned(),
+    };
+    format!("set the producer's subject name strategy to {strategy}")
+}

@@ -1,0 +1,87 @@
+//! Why an id finds no schema.
+
+use super::MAX_PLACES;
+use crate::registry::{Registry, scope, users_of, visible};
+use registrar_client::calls;
+use registrar_model::{ContextName, Subject};
+
+const MAX_EVENTS: usize = 1_000;
+
+/// Says, in whole sentences, what can be known about an id that was not found for a subject or in a context.
+pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u32) -> Result<String, R::Error> {
+    let holder = holder(registry, context, id).await?;
+    let elsewhere = holder.as_ref().map(|(subject, version)| {
+        format!(
+            "The context {} has an id {id}, as version {version} of {subject}; use the producer's subject and context.",
+            scope(subject.context())
+        )
+    });
+    let mut events = visible(registry, calls::access::audit().flag("newestFirst", true).with("limit", MAX_EVENTS))
+        .await?
+        .unwrap_or_default();
+    events.retain(|one| Subject::parse(&one.subject).context() == context);
+    let deleted = events.iter().find(|one| one.id == Some(id));
+    let is_known_here = deleted.is_some() || holder.is_some_and(|(subject, _)| subject.context() == context);
+    if !is_known_here
+        && let Some(floor) = floor(registry).await?
+        && id < floor
+    {
+        let lost = format!(
+            "Ids go on from {floor} since a restore, so the id {id} was probably given out after the backup, and is lost; import the producer's schema under that id."
+        );
+        return Ok([lost].into_iter().chain(elsewhere).collect::<Vec<_>>().join(" "));
+    }
+    if let Some(elsewhere) = elsewhere {
+        return Ok(elsewhere);
+    }
+    if let Some(event) = deleted {
+        return Ok(format!(
+            "The audit trail has the id {id} in {}, so it was deleted permanently, unless you may not read that subject.",
+            event.subject
+        ));
+    }
+    Ok(match highest_id(registry, context).await? {
+        Some(highest) if id > highest => format!(
+            "The id {id} is above every id here; the message is from another registry, is newer than this copy of the data, or has no prefix."
+        ),
+        Some(_) => format!(
+            "There are higher ids than {id}, so it was deleted permanently, was never given out, or is of a subject that you may not read."
+        ),
+        None => "Check that the producer uses the same registry and context.".to_owned(),
+    })
+}
+
+/// Returns a version that has the id, in this context if possible.
+async fn holder<R: Registry>(registry: &R, context: &ContextName, id: u32) -> Result<Option<(Subject, u32)>, R::Error> {
+    let listed = visible(registry, calls::contexts()).await?.unwrap_or_default();
+    let others = listed.iter().filter_map(|name| ContextName::parse_lenient(name)).filter(|other| other != context);
+    let contexts: Vec<_> = std::iter::once(context.clone()).chain(others).take(MAX_PLACES).collect();
+    for other in &contexts {
+        if let Some(found) = users_of(registry, other, id, true).await?.into_iter().next() {
+            return Ok(Some(found));
+        }
+    }
+    Ok(None)
+}
+
+/// Returns the id from which a restore has gone on.
+async fn floor<R: Registry>(registry: &R) -> Result<Option<u32>, R::Error> {
+    // The inventory scans the table, and a registry with a floor has a range.
+    if visible(registry, calls::deployment()).await?.is_none_or(|found| found.id_range.is_none()) {
+        return Ok(None);
+    }
+    Ok(visible(registry, calls::inventory()).await?.and_then(|found| found.first_id))
+}
+
+async fn highest_id<R: Registry>(registry: &R, context: &ContextName) -> Result<Option<u32>, R::Error> {
+    let prefix = (!context.is_default()).then(|| scope(context));
+    let listed = visible(
+        registry,
+        calls::schemas().with_each("subjectPrefix", prefix.clone()).flag("deleted", true).with("limit", 1),
+    )
+    .await?;
+    let Some(id) = listed.iter().flatten().map(|one| one.schema.id).next() else { return Ok(None) };
+    Ok(visible(registry, calls::schema_by_id(id).with_each("subject", prefix).flag("fetchMaxId", true))
+        .await?
+        .and_then(|found| found.max_id))
+}

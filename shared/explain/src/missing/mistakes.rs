@@ -1,0 +1,100 @@
+//! The usual mistakes of a producer's setup, after which both its lookups and its registrations are refused.
+
+use super::{Lookup, references};
+use crate::advice::Advice;
+use crate::registry::{Registry, visible};
+use registrar_api::SchemaString;
+use registrar_client::calls;
+use registrar_formats::review::{links, outline};
+use registrar_formats::{SchemaType, Strictness, parse};
+use serde_json::Value;
+
+/// Returns the language of a text that was taken for Avro, if it is clearly of another.
+pub(crate) fn other_language(text: &str) -> Option<SchemaType> {
+    if parse(SchemaType::Avro, text, &[], Strictness::Existing).is_ok() {
+        return None;
+    }
+    if let Ok(json) = serde_json::from_str(text) {
+        return is_json_schema(&json).then_some(SchemaType::Json);
+    }
+    let file = outline(&parse(SchemaType::Protobuf, text, &[], Strictness::Existing).ok()?).ok()?;
+    (file.types.len() > 1).then_some(SchemaType::Protobuf)
+}
+
+fn is_json_schema(json: &Value) -> bool {
+    let has_keyword =
+        ["$schema", "$ref", "properties", "oneOf", "anyOf", "allOf", "enum"].iter().any(|key| json.get(key).is_some());
+    let has_type = matches!(json["type"].as_str(), Some("object" | "integer" | "number"));
+    json.get("fields").is_none() && (has_keyword || has_type || json.get("items").is_some_and(is_json_schema))
+}
+
+impl Lookup {
+    /// Names the mistake and its cure, if the request has one of them.
+    pub async fn usual_mistake<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
+        let Some(schema_type) = SchemaType::parse(&self.schema.schema_type) else { return Ok(None) };
+        if schema_type == SchemaType::Avro
+            && let Some(language) = other_language(&self.schema.schema)
+        {
+            let name = if language == SchemaType::Json { "JSON Schema" } else { "Protobuf" };
+            let sentence = format!(
+                "This is {name}, but it was read as Avro, which is the default; send \"schemaType\": \"{}\" with it.",
+                language.name()
+            );
+            return Ok(Some(Advice::Note(sentence)));
+        }
+        let latest =
+            visible(registry, calls::version(&self.subject, "latest").read_as::<SchemaString<'static>>()).await?;
+        let Some(latest) = latest.filter(|found| found.schema_type == self.schema.schema_type) else { return Ok(None) };
+        let is_branch = match schema_type {
+            SchemaType::Avro => is_avro_branch(&self.schema.schema, &latest.schema),
+            SchemaType::Json => self.is_json_branch(registry, &latest).await?,
+            SchemaType::Protobuf => false,
+        };
+        let strictness = if schema_type == SchemaType::Json { ", latest.compatibility.strict=false" } else { "" };
+        Ok(is_branch.then(|| Advice::Note(format!(
+            "The subject is a union of event types, and the producer has sent the schema of one of them; set auto.register.schemas=false{strictness} and use.latest.version=true in the producer."
+        ))))
+    }
+
+    async fn is_json_branch<R: Registry>(
+        &self,
+        registry: &R,
+        latest: &SchemaString<'static>,
+    ) -> Result<bool, R::Error> {
+        let json = |text: &str| serde_json::from_str::<Value>(text).ok();
+        let Some((sent, union)) = json(&self.schema.schema).zip(json(&latest.schema)) else { return Ok(false) };
+        let is_sent = |other: &Value| {
+            *other == sent || ["$id", "title"].iter().any(|key| sent[key].is_string() && sent[key] == other[key])
+        };
+        let mut unread = references(latest);
+        let branches = union["oneOf"].as_array().or(union["anyOf"].as_array()).map_or(&[][..], Vec::as_slice);
+        for branch in branches {
+            let name = branch["$ref"].as_str().unwrap_or_default();
+            if is_sent(name.strip_prefix('#').and_then(|pointer| union.pointer(pointer)).unwrap_or(branch)) {
+                return Ok(true);
+            }
+            let Some(at) = unread.iter().position(|one| one.name == name) else { continue };
+            let reference = unread.swap_remove(at);
+            let call = calls::version(reference.target(self.subject.context()), reference.version);
+            if visible(registry, call)
+                .await?
+                .and_then(|found| json(&found.schema))
+                .is_some_and(|target| is_sent(&target))
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+fn is_avro_branch(sent: &str, union: &str) -> bool {
+    let name_of = |text: &str| {
+        let found = links(SchemaType::Avro, text).ok()?;
+        found.defined.into_iter().chain(found.needed).next()
+    };
+    let Ok(Value::Array(branches)) = serde_json::from_str(union) else { return false };
+    let Some(name) = name_of(sent) else { return false };
+    sent.trim_start().starts_with('{')
+        && branches.iter().any(|branch| name_of(&branch.to_string()).as_ref() == Some(&name))
+}

@@ -1,0 +1,181 @@
+//! Why a lookup or an id finds no schema.
+
+mod elsewhere;
+mod id;
+pub(crate) mod mistakes;
+
+pub use id::unknown_id;
+
+use crate::advice::Advice;
+use crate::registry::{Registry, visible};
+use registrar_access::Action;
+use registrar_api::{RefusedRequest, SchemaString};
+use registrar_client::calls;
+use registrar_formats::Schema;
+use registrar_formats::review::{Mismatch, mismatch};
+use registrar_model::{Reference, Subject};
+use registrar_text::Command;
+use serde_json::{Value, json};
+
+const MAX_VERSIONS: usize = 30;
+/// Most other subjects or contexts that are asked one by one.
+const MAX_PLACES: usize = 30;
+
+/// A lookup that has failed.
+pub struct Lookup {
+    /// The subject.
+    pub subject: Subject,
+    /// The schema, without metadata and rules.
+    pub schema: SchemaString<'static>,
+    /// Whether it was to be normalized.
+    pub normalize: bool,
+    /// Whether the request had metadata or rules.
+    pub had_contract: bool,
+}
+
+fn references(schema: &SchemaString<'_>) -> Vec<Reference> {
+    schema.references.iter().cloned().map(Reference::from).collect()
+}
+
+/// Returns the subjects that the latest version of `subject` imports, at any depth, for which requests were refused. A serializer asks for
+/// those first, and its error does not say which one has failed.
+pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Result<Vec<Advice>, R::Error> {
+    let (mut subjects, mut sentences) = (vec![subject.clone()], Vec::new());
+    for at in 0..=MAX_PLACES {
+        let Some(next) = subjects.get(at).cloned() else { break };
+        let name = next.to_string();
+        if at > 0 && visible(registry, calls::refusals(&name)).await?.is_some_and(|found| !found.refusals.is_empty()) {
+            sentences.push(Advice::run(
+                "Requests for an import were refused",
+                Command::new("why", &[&name]),
+                Action::ReadSubject,
+                &name,
+            ));
+        }
+        let latest = visible(registry, calls::version(&next, "latest").read_as::<SchemaString<'static>>()).await?;
+        for reference in latest.iter().flat_map(references) {
+            let target = reference.target(next.context());
+            if !subjects.contains(&target) {
+                subjects.push(target);
+            }
+        }
+    }
+    if subjects.len() > MAX_PLACES + 1 {
+        sentences.push(Advice::Note(format!("Only the first {MAX_PLACES} imports were asked.")));
+    }
+    Ok(sentences)
+}
+
+impl Lookup {
+    /// Returns `None` if the text of the request was not kept.
+    pub fn of(subject: &Subject, refused: &RefusedRequest) -> Option<Self> {
+        Some(Self {
+            subject: subject.clone(),
+            schema: refused.schema()?,
+            normalize: refused.normalize,
+            had_contract: refused.had_metadata,
+        })
+    }
+
+    fn body(&self) -> Value {
+        json!({"schema": self.schema.schema, "schemaType": self.schema.schema_type, "references": self.schema.references})
+    }
+
+    /// Names the nearest version, how it differs, and the cure.
+    pub async fn explain<R: Registry>(&self, registry: &R) -> Result<Vec<Advice>, R::Error> {
+        if let Some(known) = self.known(registry).await? {
+            return Ok(vec![known]);
+        }
+        if let Some(mistake) = self.usual_mistake(registry).await? {
+            return Ok(vec![mistake]);
+        }
+        if let Some(other_form) = self.in_other_form(registry).await? {
+            return Ok(vec![Advice::Note(other_form)]);
+        }
+        let sent = registry.parse(&self.subject, self.schema.clone()).await?;
+        let mut all = self.nearest(registry, &self.as_compared(registry, &sent).await?).await?;
+        all.extend(self.elsewhere(registry, &sent).await?);
+        if all.is_empty() {
+            let subject = self.subject.to_string();
+            let purpose =
+                format!("The subject {subject} has no live version, and the schema was not found under another");
+            let command = Command::new("register", &[&subject, "FILE"]).flags(self.normalize.then_some("--normalize"));
+            return Ok(vec![Advice::run(purpose, command, Action::RegisterSchema, &subject)]);
+        }
+        Ok(all.into_iter().map(Advice::Note).collect())
+    }
+
+    /// Returns the schema in the form that the registry has looked for.
+    async fn as_compared<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Schema, R::Error> {
+        let config =
+            visible(registry, calls::setting(calls::Setting::Config, &self.subject).flag("defaultToGlobal", true))
+                .await?;
+        if (self.normalize || config.is_some_and(|config| config["normalize"] == true))
+            && let Ok(normal) = sent.normalized()
+        {
+            return Ok(normal);
+        }
+        Ok(sent.clone())
+    }
+
+    async fn in_other_form<R: Registry>(&self, registry: &R) -> Result<Option<String>, R::Error> {
+        let call = calls::look_up(&self.subject, self.body()).flag("normalize", !self.normalize);
+        let cause = if self.normalize {
+            "has this text, but was registered without normalization; set normalize.schemas=false in the producer, or register the schema with --normalize"
+        } else {
+            "is the normalized form of this schema; set normalize.schemas=true in the producer, or give --normalize"
+        };
+        Ok(visible(registry, call).await?.map(|found| format!("Version {} {cause}.", found.version)))
+    }
+
+    async fn known<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
+        let call = calls::look_up(&self.subject, self.body()).flag("normalize", self.normalize);
+        let Some(found) = visible(registry, call.clone().flag("deleted", true)).await? else { return Ok(None) };
+        let subject = if found.subject.is_empty() { self.subject.to_string() } else { found.subject.to_string() };
+        let version = found.version.to_string();
+        let command = |name| Command::new(name, &[&subject]).flag("--version", &version);
+        Ok(Some(match visible(registry, call).await? {
+            Some(live) if self.had_contract => Advice::Note(format!(
+                "Version {} has this text, so the metadata or rules of the request may differ; send the same ones, or set use.latest.version=true in the producer.",
+                live.version
+            )),
+            Some(live) => Advice::Note(format!("This schema is registered by now, as version {}.", live.version)),
+            None if found.state.as_deref() == Some("DISABLED") => {
+                let purpose = format!("This schema is version {version}, which is disabled");
+                Advice::run(purpose, command("state").flag("--set", "enabled"), Action::ChangeVersionState, &subject)
+            }
+            None => {
+                let purpose = format!("This schema is version {version}, which is soft-deleted");
+                Advice::run(purpose, command("undelete"), Action::UndeleteVersion, &subject)
+            }
+        }))
+    }
+
+    async fn nearest<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Vec<String>, R::Error> {
+        let mut versions = visible(registry, calls::versions(&self.subject)).await?.unwrap_or_default();
+        versions.sort_unstable();
+        let mut nearest: Option<(u32, Mismatch)> = None;
+        for &version in versions.iter().rev().take(MAX_VERSIONS) {
+            let Some(stored) =
+                visible(registry, calls::version(&self.subject, version).read_as::<SchemaString<'static>>().whole())
+                    .await?
+            else {
+                continue;
+            };
+            let theirs = references(&stored.typed);
+            let schema = registry.parse(&self.subject, stored.typed).await?;
+            let older_id = if Some(&version) == versions.last() { None } else { stored.json["id"].as_u64() };
+            let found = mismatch((sent, &references(&self.schema)), (&schema, &theirs), older_id);
+            if nearest.as_ref().is_none_or(|(_, best)| found.distance < best.distance) {
+                nearest = Some((version, found));
+            }
+        }
+        let limit = (versions.len() > MAX_VERSIONS)
+            .then(|| format!("Only the newest {MAX_VERSIONS} of {} versions were compared.", versions.len()));
+        Ok(nearest
+            .map(|(version, found)| format!("The nearest is version {version}, which {}.", found.text))
+            .into_iter()
+            .chain(limit)
+            .collect())
+    }
+}

@@ -1,0 +1,67 @@
+//! Why a file gives no valid schema.
+
+use registrar_formats::SchemaError;
+use std::fmt;
+
+/// The fault of a text, with its place.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum InvalidText {
+    /// A syntax error of IDL or YAML.
+    Syntax {
+        /// What is wrong.
+        problem: String,
+        /// The line of the file.
+        line: usize,
+    },
+    /// An import of IDL cannot be read.
+    Import {
+        /// Its path as it is written.
+        path: String,
+        /// Its line, unless another import has it.
+        line: Option<usize>,
+        /// What is wrong with it.
+        cause: Box<Self>,
+    },
+    /// The parser of its language refuses the schema.
+    Schema(SchemaError),
+    /// A problem of the whole text, or the message of a registry.
+    Whole(String),
+}
+
+impl InvalidText {
+    pub(crate) fn at_line(line: usize, problem: impl Into<String>) -> Self {
+        Self::Syntax { problem: problem.into(), line }
+    }
+}
+
+impl fmt::Display for InvalidText {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Syntax { problem, line } => write!(f, "{problem} at line {line}"),
+            Self::Import { path, line: Some(line), cause } => write!(f, "cannot import {path} at line {line}: {cause}"),
+            Self::Import { path, line: None, cause } => write!(f, "cannot import {path}: {cause}"),
+            Self::Schema(error) => error.fmt(f),
+            Self::Whole(problem) => f.write_str(problem),
+        }
+    }
+}
+
+impl std::error::Error for InvalidText {}
+
+impl From<SchemaError> for InvalidText {
+    fn from(error: SchemaError) -> Self {
+        Self::Schema(error)
+    }
+}
+
+impl From<&str> for InvalidText {
+    fn from(problem: &str) -> Self {
+        Self::Whole(problem.to_owned())
+    }
+}
+
+impl From<String> for InvalidText {
+    fn from(problem: String) -> Self {
+        Self::Whole(problem)
+    }
+}
