@@ -2,10 +2,10 @@
 
 use crate::failure::Failure;
 use clap::ValueEnum;
+pub(crate) use registrar_text::date_time;
 use registrar_text::printable;
 use serde_json::Value;
 use std::io::{IsTerminal, Write};
-use time::OffsetDateTime;
 
 pub(crate) use registrar_client::plain;
 
@@ -96,12 +96,6 @@ pub(crate) fn note(text: &str) {
 /// Returns a line for each finding, and then `summary`.
 pub(crate) fn listed(findings: &[impl ToString], summary: &str) -> String {
     findings.iter().map(ToString::to_string).chain([summary.to_owned()]).collect::<Vec<_>>().join("\n")
-}
-
-/// Returns a time in milliseconds since 1970 as `2024-01-31T12:00:00Z`.
-pub(crate) fn date_time(millis: u64) -> Option<String> {
-    let time = OffsetDateTime::from_unix_timestamp((millis / 1_000).try_into().ok()?).ok()?;
-    Some(format!("{}T{:02}:{:02}:{:02}Z", time.date(), time.hour(), time.minute(), time.second()))
 }
 
 /// Returns rows as aligned columns.

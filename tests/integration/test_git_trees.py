@@ -124,8 +124,11 @@ WITHOUT_JSON = {name: content for name, content in SHOP.items() if not name.star
 
 
 @pytest.mark.parametrize("files, paths, roots", [
-    (SHOP, [], 'roots = [".","proto"]'),
-    ({"avro/count.avsc": '"long"'}, [], 'roots = ["."]'),
+    (SHOP, [], '# roots = ["avro","json","proto"]'),
+    (SHOP, ["avro", "json", "proto"], '# roots = ["avro","json","proto"]'),
+    ({"one/a.json": FIRST, "two/b.json": FIRST}, ["one", "two"], '# roots = ["."]'),
+    ({"avro/count.avsc": '"long"'}, [], '# roots = ["avro"]'),
+    (WITHOUT_JSON | {"a.json": FIRST}, [], 'roots = [".","avro","proto"]'),
     (WITHOUT_JSON, [], 'roots = ["avro","proto"]'),
 ])
 def test_init_keeps_the_subjects_of_an_earlier_push(online, tmp_path, files, paths, roots):
@@ -137,7 +140,8 @@ def test_init_keeps_the_subjects_of_an_earlier_push(online, tmp_path, files, pat
 
 
 @pytest.mark.parametrize("files, text", [
-    ({"s/a.avsc": OLD, "s/b.avsc": OLD}, "the subject of s/b.avsc changes from shop.Order to b.avsc"),
+    ({"s/a.avsc": OLD, "s/b.avsc": OLD}, "b.avsc is left out: it is a copy of s/a.avsc"),
+    ({"s/a.avsc": OLD, "s/b.avsc": NEW}, "the subject of s/b.avsc changes from shop.Order to b.avsc"),
     ({"s/a.avsc": OLD, TOML: rule("a.avsc")}, "the subject of s/a.avsc changes from orders-value to shop.Order"),
     ({"s/orders/v1.avsc": OLD}, "takes s/orders/v1.avsc for a version only beside a subject.json"),
 ])
@@ -158,6 +162,7 @@ def test_a_file_of_enums_is_pulled_once(online, tmp_path):
     ({"buf.yaml": "version: v2\nmodules:\n  - path: api\n    excludes: [api/old]"}, "api", "api/old"),
     ({"buf.yaml": "version: v2\nmodules:\n  - path: api\n    includes: [api/acme]"}, "api", "api/old"),
     ({"buf.work.yaml": "directories: [api]", "api/buf.yaml": "build:\n  excludes: [old]"}, "api", "api/old"),
+    ({"buf.yaml": "version: v1beta1\nbuild:\n  roots: [api]\n  excludes: [api/old]"}, "api", "api/old"),
     ({"shop/pom.xml": "<project/>"}, "shop/src/main/proto", "shop/target"),
 ])
 def test_init_reads_the_folders_of_the_build(online, tmp_path, files, folder, ignored):

@@ -191,7 +191,7 @@ def test_a_bad_configuration_is_refused(registrar, tmp_path, text, error):
 def test_init_finds_the_roots_and_parts_files_of_one_subject(online, tmp_path):
     write(tmp_path, {**SHOP, "avro/old/Bill.avsc": record("shop.Bill"), "package.json": {"type": "module"}})
     said(online("init"))
-    assert 'roots = [".","proto"]' in (tmp_path / "registrar.toml").read_text()
+    assert '# roots = ["avro","json","proto"]' in (tmp_path / "registrar.toml").read_text()
     assert {"avro/old/Bill.avsc", "acme/orders/v1/order.proto", "json/visit.json"} < set(actions(online("push", "--output=json")))
     assert "exists" in said(online("init"), 1)
 

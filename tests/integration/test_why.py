@@ -106,11 +106,11 @@ def test_stored_refusals_keep_no_secret_and_need_both_permissions(serve, registr
     assert codes == {40301, 42261, 42201, 40901} and admin.get("/x/refusals?subject=s")["refusals"][0]["count"] == 30
     server.stop()
     said(registrar("verify", "--data", "data"))
-    admin.url = app.url = serve("--data", tmp_path / "data", env=STORED).url
+    admin.url = reader.url = serve("--data", tmp_path / "data", env=STORED).url
     refusals = admin.get("/x/refusals?subject=s")["refusals"]
     assert {(one["errorCode"], one["count"], one.get("schema")) for one in refusals} == {
         (40301, 1, None), (42261, 1, None), (42201, 1, "{"), (40901, 1, '"string"')}
-    assert "hunter2" not in json.dumps(refusals) and app.ask("GET", "/x/refusals?subject=s")[0] == 403
+    assert "hunter2" not in json.dumps(refusals) and reader.ask("GET", "/x/refusals?subject=s")[0] == 403
 
 
 def test_the_table_has_no_refusal_of_an_anonymous_caller(serve, tmp_path):

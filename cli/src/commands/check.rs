@@ -13,7 +13,7 @@ use registrar_client::Silent;
 use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
 use registrar_sources::push::{GivenReference, Submission};
-use registrar_sources::review::{FixError, Review, SchemaReport, SubjectCheck, Verdict};
+use registrar_sources::review::{FixError, Histories, Purpose, Review, SchemaReport, SubjectCheck, Verdict};
 
 const MAX_FIX_ROUNDS: usize = 20;
 const MAX_REASON_CHARS: usize = 600;
@@ -109,7 +109,8 @@ impl Check {
         if let Some(subject) = &self.history.subject {
             return Ok(vec![self.against_subject(&subject.to_string(), review).await?]);
         }
-        let (histories, unchecked) = self.history.compare(self.level, false, review.reporter).await?;
+        let Histories { all: histories, unchecked } =
+            self.history.compare(Purpose::Check(self.level), review.reporter).await?;
         let refused = self.history.refusals(&histories, review.reporter)?;
         let mut reports = Vec::new();
         for history in &histories {

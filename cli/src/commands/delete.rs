@@ -56,7 +56,7 @@ impl Delete {
             }
             None => (calls::delete_subject(subject).read_as(), format!("all versions of {subject}")),
         };
-        super::usage::warn_of_recent_use(&client, subject, version).await;
+        super::usage::warn_of_recent_use(&client, subject, version.as_slice()).await;
         if self.permanent && !self.yes {
             confirm("a permanent delete", &format!("Permanently delete {what}? Records may become unreadable."))?;
         }
@@ -93,7 +93,6 @@ impl Delete {
         let mut versions = Vec::new();
         for version in older.into_iter().filter(|&version| version != latest) {
             if client.call(calls::referenced_by(subject, version)).await?.is_empty() {
-                super::usage::warn_of_recent_use(client, subject, Some(version)).await;
                 versions.push(version);
             } else {
                 note(&format!("version {version} stays, because another schema refers to it"));
@@ -103,6 +102,7 @@ impl Delete {
         if versions.is_empty() {
             return self.server.output.show(&result, "nothing to delete");
         }
+        super::usage::warn_of_recent_use(client, subject, &versions).await;
         let what = format!("{subject}, version {}", plain(&result["versions"]));
         note(&format!("to soft-delete: {what}"));
         if !self.yes {

@@ -6,7 +6,7 @@ use crate::output::lines;
 use crate::review::report::is_coloured;
 use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags};
 use clap::{Args, ColorChoice};
-use registrar_formats::review::{Change, changes, comparable, outline};
+use registrar_formats::review::{Change, Likeness, changes, comparable, is_of_java, outline};
 use registrar_sources::LinkedSchema;
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -44,7 +44,11 @@ impl Diff {
         let (old, new) = (old.schemas(), new.schemas());
         let (mut values, mut text) = (Vec::new(), Vec::new());
         for key @ (path, member) in old.keys().chain(new.keys()).copied().collect::<BTreeSet<_>>() {
-            let found = between(old.get(key).copied(), new.get(key).copied())?;
+            let (old, new) = (old.get(key).copied(), new.get(key).copied());
+            let mut found = between(old, new)?;
+            if let Some((old, new)) = old.zip(new) {
+                drop_spellings(&mut found, old, new);
+            }
             let member = member.as_ref().map(|name| format!("#{name}")).unwrap_or_default();
             let file = Some(format!("{}{member}", path.display())).filter(|file| !file.is_empty());
             if file.is_some() && !found.is_empty() {
@@ -83,4 +87,17 @@ fn between(old: Option<&LinkedSchema>, new: Option<&LinkedSchema>) -> Result<Vec
     };
     let [before, after] = comparable(&old.parsed()?, &new.parsed()?).each_ref().map(outline);
     Ok(changes(&before.map_err(|error| old.invalid(&error))?, &after.map_err(|error| new.invalid(&error))?))
+}
+
+/// Between a file and a registered version, the spelling of a client is no change.
+fn drop_spellings(found: &mut Vec<Change>, old: &LinkedSchema, new: &LinkedSchema) {
+    let (version, file) = match (old.is_of_file(), new.is_of_file()) {
+        (false, true) => (old, new),
+        (true, false) => (new, old),
+        _ => return,
+    };
+    if version.likeness_to(file) == Likeness::Same {
+        found.clear();
+    }
+    found.retain(|change| !is_of_java(change));
 }

@@ -9,7 +9,7 @@ use clap::builder::PossibleValuesParser;
 use registrar_client::Reporter;
 use registrar_formats::review::{LintRule, lint, resolved_outline};
 use registrar_sources::LinkedSchema;
-use registrar_sources::review::{Finding, History, SchemaReport, Verdict};
+use registrar_sources::review::{Finding, Histories, History, Purpose, SchemaReport, Verdict};
 use std::collections::HashSet;
 use strum::VariantNames;
 
@@ -30,9 +30,11 @@ pub(crate) struct Lint {
 
 impl Lint {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (histories, unchecked) = match &self.history.subject {
-            Some(subject) => (vec![self.history.all_versions_of(subject).await?], Vec::new()),
-            None => self.history.compare(None, true, self.report.reporter()).await?,
+        let Histories { all: histories, unchecked } = match &self.history.subject {
+            Some(subject) => {
+                Histories { all: vec![self.history.all_versions_of(subject).await?], unchecked: Vec::new() }
+            }
+            None => self.history.compare(Purpose::Lint, self.report.reporter()).await?,
         };
         let mut reports = histories.into_iter().map(|history| self.judge(history)).collect::<Result<Vec<_>, _>>()?;
         reports.extend(unchecked);
@@ -44,6 +46,12 @@ impl Lint {
         History { new, mut earlier, is_unchanged, settings, .. }: History,
     ) -> Result<SchemaReport, Failure> {
         if is_unchanged {
+            // A changed import may have taken a type away.
+            if !earlier.iter().all(|old| old.has_texts_of(&new))
+                && let Err(error) = new.validated()
+            {
+                return Ok(SchemaReport::invalid(&new.own, &error));
+            }
             return Ok(SchemaReport {
                 source: new.own.label.clone(),
                 verdict: Verdict::Clean,
@@ -64,6 +72,7 @@ impl Lint {
         let mut lints = lint(&outlines, &outlined);
         lints.extend(new.ineffective_attributes());
         if self.history.uses_git()
+            && !lints.is_empty()
             && let Some((base, before)) = outlines.split_last()
         {
             let in_text = earlier.back().into_iter().flat_map(LinkedSchema::ineffective_attributes);
@@ -96,9 +105,11 @@ fn why_rust_fails(schema: &registrar_formats::Schema) -> Option<String> {
         Protobuf(file) if file.text().starts_with("edition") => {
             return Some("prost-reflect has no editions".to_owned());
         }
-        Protobuf(_) => (
+        // Each import is judged as a file of its own.
+        Protobuf(file) => (
             "prost-reflect",
-            registrar_serializers::protobuf::load(&[("default.proto".to_owned(), schema.clone())]).err()?,
+            registrar_serializers::protobuf::load(&[("default.proto".to_owned(), Protobuf(file.stand_alone()))])
+                .err()?,
         ),
         _ => return None,
     };

@@ -45,7 +45,7 @@ impl Pull {
         for (subject, version) in &self.subjects {
             pull.add(&subject.to_string(), &version.to_string()).await?;
         }
-        let files = pull.write(&self.to, self.replace)?;
+        let files = pull.write(&self.to, self.replace).await?;
         let rows: Vec<_> = files.iter().map(|one| [lines([&one.file]), lines([&one.source])]).collect();
         self.server.output.show(&json!(files), &table(&rows))
     }

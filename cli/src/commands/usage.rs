@@ -102,13 +102,16 @@ impl Unused {
 }
 
 /// Warns of the recent fetches of what is about to be deleted. A registry that records none gives no warning.
-pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &SubjectName, version: Option<u32>) {
-    let usage = match whole_usage(client, subject, version).await {
+/// `versions` is sorted, and empty for all.
+pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &SubjectName, versions: &[u32]) {
+    let only = if let [version] = versions { Some(*version) } else { None };
+    let usage = match whole_usage(client, subject, only).await {
         Ok(usage) => usage,
         Err(failure) if failure.exit == Exit::Unavailable => return note(&format!("recent use is unknown: {failure}")),
         Err(_) => return,
     };
-    let recent = usage.recently_fetched(now());
+    let mut recent = usage.recently_fetched(now());
+    recent.retain(|used| versions.is_empty() || versions.binary_search(&used.version).is_ok());
     for used in recent.iter().take(WARNED_VERSIONS) {
         let by = Some(users(used).join(", ")).filter(|users| !users.is_empty()).map(|users| format!(" by {users}"));
         let (version, id, day) = (used.version, used.id, plain(&day(used.last_day)));

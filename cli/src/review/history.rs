@@ -4,10 +4,10 @@ use crate::failure::{Exit, Failure};
 use crate::sources::{ExcludeFlag, SOURCE_HELP, SchemaSource, SourceFlags, SubjectName, parse_reference};
 use clap::Args;
 use registrar_client::Reporter;
-use registrar_model::Level;
+
 use registrar_sources::push::GivenReference;
 use registrar_sources::registered::{self, Depth};
-use registrar_sources::review::{Comparison, History, SchemaReport, refusals};
+use registrar_sources::review::{Histories, History, Purpose, Revision, SchemaReport, against_sets, refusals};
 use registrar_sources::{SchemaSet, Search};
 use std::path::PathBuf;
 
@@ -120,10 +120,9 @@ impl HistoryFlags {
     /// Returns the histories from `--against` or `--git`, and the reports of changed files that could not be read.
     pub(crate) async fn compare(
         &self,
-        level: Option<Level>,
-        is_deep: bool,
+        purpose: Purpose,
         reporter: &'static dyn Reporter,
-    ) -> Result<(Vec<History>, Vec<SchemaReport>), Failure> {
+    ) -> Result<Histories, Failure> {
         let (search, sources) = self.searched()?;
         for source in &sources {
             if let SchemaSource::Path(path) = source {
@@ -136,20 +135,15 @@ impl HistoryFlags {
             _ => self.load_paths(&search, &sources).await?,
         };
         new.report_omissions(reporter);
-        let mut comparison = Comparison::new(new, level, is_deep, reporter);
+        if let Some(name) = &self.git {
+            let revision = Revision { name, paths: &paths, renamed: &self.renamed, added: &self.added };
+            return Ok(revision.histories(&search, new, purpose, reporter)?);
+        }
+        let mut earlier = Vec::new();
         for source in self.against.iter().rev() {
-            comparison.against(self.sources.load(&search, source).await?)?;
+            earlier.push(self.sources.load(&search, source).await?);
         }
-        if let Some(revision) = &self.git {
-            for (old, new) in &self.renamed {
-                comparison.settle(new, Some(old))?;
-            }
-            for new in &self.added {
-                comparison.settle(new, None)?;
-            }
-            comparison.against_git(&search, revision, &paths)?;
-        }
-        Ok(comparison.finish())
+        Ok(against_sets(new, earlier, purpose, reporter)?)
     }
 
     async fn load_paths(

@@ -6,8 +6,9 @@ use registrar_formats::{Budget, Difference, NamedText, Schema, SchemaType, Stric
 use registrar_text::shorten;
 use serde::Serialize;
 use serde_json::Value;
+use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The steps that all searches for examples of one command or page may take.
 const SEARCH_STEPS: u64 = 8_000_000;
@@ -34,19 +35,27 @@ impl Version {
     /// A schema beyond the limits of the codecs gets no example.
     fn codec(&self, budget: &mut Budget) -> Option<&Codec> {
         if self.codec.get().is_none() {
-            let referenced: usize = self.references.iter().map(|one| one.text.len()).sum();
-            // A codec takes only the declarations of an import, which are a small part of a commented file.
-            budget.spend_reading(self.schema.text().len() + referenced / 4).ok()?;
+            let referenced = match &self.schema {
+                Schema::Protobuf(file) => file.imported_bytes(),
+                _ => self.references.iter().map(|one| one.text.len()).sum(),
+            };
+            budget.spend_reading(self.schema.text().len() + referenced).ok()?;
         }
         self.codec.get_or_init(|| Codec::of(&self.schema, &self.references).ok()).as_ref()
     }
 
     /// Parses another text with the same references. `None` if it is less valid than this one.
     pub(crate) fn with_text(&self, text: &str) -> Option<Schema> {
-        let schema = parse(self.schema.schema_type(), text, &self.references, Strictness::New).ok()?;
+        let schema = match &self.schema {
+            Schema::Protobuf(file) => Schema::Protobuf(file.with_text(text).ok()?),
+            other => parse(other.schema_type(), text, &self.references, Strictness::New).ok()?,
+        };
         // The strict rules find a reservation that collides with a field.
-        let is_valid =
-            schema.validate(true).is_ok() || (schema.validate(false).is_ok() && self.schema.validate(true).is_err());
+        let is_strict = |schema: &Schema| match schema {
+            Schema::Protobuf(file) => file.stand_alone().validate(true).is_ok(),
+            other => other.validate(true).is_ok(),
+        };
+        let is_valid = schema.validate(false).is_ok() && (is_strict(&schema) || !is_strict(&self.schema));
         is_valid.then_some(schema)
     }
 }
@@ -131,16 +140,20 @@ pub struct Explained {
     pub(crate) has_unknown_symbols: bool,
 }
 
+type ImportExamples = HashMap<(Direction, String), Option<Example>>;
+
 /// The one budget of a command or page for examples. Its clones share it.
 #[derive(Clone, Debug, Default)]
 pub struct ExampleSearch {
     spent: Arc<AtomicU64>,
+    /// The example of a Protobuf type is the same for each file that imports it.
+    of_imports: Arc<Mutex<ImportExamples>>,
 }
 
 impl ExampleSearch {
     /// A search that finds nothing, for reports that nobody reads.
     pub fn none() -> Self {
-        Self { spent: Arc::new(SEARCH_STEPS.into()) }
+        Self { spent: Arc::new(SEARCH_STEPS.into()), ..Self::default() }
     }
 
     fn left(&self) -> u64 {
@@ -156,10 +169,27 @@ impl ExampleSearch {
         found.map(Example::from)
     }
 
+    fn example_of(
+        &self,
+        Explanation { cause, direction, .. }: &Explanation,
+        sides: (&Version, &Version),
+    ) -> Option<Example> {
+        if cause.site.reference.is_none() {
+            return self.find(sides, cause);
+        }
+        // A cause is printed with the file that has it, so the files that import it must leave steps for that.
+        let find = || if self.left() > SEARCH_STEPS / 2 { self.find(sides, cause) } else { None };
+        if sides.0.schema.schema_type() != SchemaType::Protobuf {
+            return find();
+        }
+        let mut known = self.of_imports.lock().unwrap_or_else(PoisonError::into_inner);
+        known.entry((*direction, cause.sentence.clone())).or_insert_with(find).clone()
+    }
+
     /// Looks for an example of each of the explanations of one comparison.
     pub fn illustrate(&self, new: &Version, old: &Version, explanations: &mut [Explanation]) {
         for one in &mut *explanations {
-            one.example = self.find(one.direction.arrange(new, old), &one.cause);
+            one.example = self.example_of(one, one.direction.arrange(new, old));
         }
         // In JSON Schema, a change can make a message fail in another place than its own. Of several, none could claim that message.
         if let [only] = explanations

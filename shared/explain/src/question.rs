@@ -67,6 +67,11 @@ impl Question<'_> {
         Advised { edits: trial.edits(), ways_out, is_cut_short: trial.is_cut_short }
     }
 
+    /// The same for a schema that is refused for a change in an import, which no edit of its own text cures.
+    pub fn advice_without_edits(&self) -> Advised {
+        Advised { ways_out: self.ways_out(&mut Trial::new(self)), ..Advised::default() }
+    }
+
     /// Returns the strictest other level under which the change passes.
     fn other_level(&self, trial: &mut Trial<'_>) -> Level {
         let levels: &[Level] = if self.level.is_transitive() {

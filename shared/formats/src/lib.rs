@@ -68,6 +68,7 @@ mod input;
 pub mod json;
 mod json_tags;
 pub mod json_text;
+mod likeness;
 mod message_template;
 mod name_tree;
 mod number;

@@ -2,7 +2,7 @@
 
 use crate::input::yaml;
 use crate::tree::{FileTree, unreadable, without_dots};
-use registrar_client::Error;
+use registrar_client::{Error, Reporter};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -22,14 +22,16 @@ fn paths<'a>(folder: &'a Path, list: &'a Value) -> impl Iterator<Item = PathBuf>
 }
 
 impl BuildFolders {
-    pub(crate) fn below(top: &Path) -> Result<Self, Error> {
+    pub(crate) fn below(top: &Path, reporter: &dyn Reporter) -> Result<Self, Error> {
         let mut found = Self::default();
         let files = FileTree::Disk.files_below(top)?;
+        let config =
+            |file| read(file).inspect_err(|why| reporter.warn(&format!("not used: {why}"))).unwrap_or_default();
         for file in &files {
             let folder = file.parent().unwrap_or(top);
             match file.file_name().and_then(|name| name.to_str()) {
-                Some("buf.work.yaml") => found.roots.extend(paths(folder, &read(file)?["directories"])),
-                Some("buf.yaml") => found.add_buf(folder, &read(file)?, &files),
+                Some("buf.work.yaml") => found.roots.extend(paths(folder, &config(file)["directories"])),
+                Some("buf.yaml") => found.add_buf(folder, &config(file), &files),
                 Some("pom.xml" | "build.gradle" | "build.gradle.kts") => {
                     found.roots.extend(JVM_SOURCES.map(|name| folder.join("src/main").join(name)));
                     found.excluded.extend(JVM_OTHERS.map(|name| folder.join(name)));
@@ -42,10 +44,11 @@ impl BuildFolders {
         Ok(found)
     }
 
-    /// In both versions, exclusions are relative to the file.
+    /// In all versions, exclusions are relative to the file.
     fn add_buf(&mut self, folder: &Path, config: &Value, files: &[PathBuf]) {
         let Some(modules) = config["modules"].as_array() else {
-            self.roots.insert(folder.to_owned());
+            let roots: Vec<_> = paths(folder, &config["build"]["roots"]).collect();
+            self.roots.extend(if roots.is_empty() { vec![folder.to_owned()] } else { roots });
             self.excluded.extend(paths(folder, &config["build"]["excludes"]));
             return;
         };

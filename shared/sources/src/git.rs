@@ -10,6 +10,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::rc::Rc;
 
+/// The digits by which a commit is named. A partial clone fetches a file only by its whole id, so git prints all of them.
+const SHORT_ID: usize = 12;
+
 pub(crate) struct Repository {
     pub(crate) top: PathBuf,
     /// Contents by object id. Most files are the same in most revisions.
@@ -30,6 +33,8 @@ pub(crate) type Blobs = BTreeMap<PathBuf, Blob>;
 pub(crate) struct Commit {
     pub(crate) id: String,
     pub(crate) files: Vec<(Edit, PathBuf)>,
+    /// Those of them that are plain files afterwards.
+    pub(crate) written: Blobs,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -37,6 +42,16 @@ pub(crate) enum Edit {
     Added,
     Changed,
     Deleted,
+}
+
+impl Edit {
+    fn of_status(letter: &str) -> Self {
+        match letter {
+            "A" => Self::Added,
+            "D" => Self::Deleted,
+            _ => Self::Changed,
+        }
+    }
 }
 
 /// A running `git cat-file --batch`. Starting git for each file would take most of a command's time.
@@ -190,7 +205,7 @@ impl Repository {
         let paths: Vec<_> = paths.iter().map(|path| format!(":(literal){}", path.display())).chain(schemas).collect();
         let revision = self.resolve(revision)?;
         let mut log: Vec<_> =
-            "log --first-parent -m --root --no-renames --no-show-signature --name-status --format=%h -z"
+            "log --first-parent -m --root --no-renames --no-show-signature --raw --no-abbrev --format=%H -z"
                 .split(' ')
                 .collect();
         log.extend(["--end-of-options", &revision, "--"].into_iter().chain(paths.iter().map(String::as_str)));
@@ -198,18 +213,25 @@ impl Repository {
         let mut words = log.split(|&byte| byte == 0);
         let mut commits = Vec::<Commit>::new();
         while let Some(word) = words.next() {
-            let edit = match word.trim_ascii() {
-                [] => continue,
-                b"A" => Edit::Added,
-                b"D" => Edit::Deleted,
-                [_] => Edit::Changed,
-                id => {
-                    commits.push(Commit { id: String::from_utf8_lossy(id).into_owned(), files: Vec::new() });
-                    continue;
+            let word = String::from_utf8_lossy(word);
+            match word.split_whitespace().collect::<Vec<_>>()[..] {
+                [id] => commits.push(Commit {
+                    id: id.chars().take(SHORT_ID).collect(),
+                    files: Vec::new(),
+                    written: Blobs::new(),
+                }),
+                [_, mode, _, id, status] => {
+                    let Some((commit, name)) = commits.last_mut().zip(words.next()) else { continue };
+                    let file = self.top.join(path_of(name));
+                    if mode.starts_with("100") {
+                        commit.written.insert(
+                            file.clone(),
+                            Blob { id: id.to_owned(), is_link: false, home: self.top.as_path().into() },
+                        );
+                    }
+                    commit.files.push((Edit::of_status(status), file));
                 }
-            };
-            if let Some((commit, name)) = commits.last_mut().zip(words.next()) {
-                commit.files.push((edit, self.top.join(path_of(name))));
+                _ => {}
             }
         }
         Ok(commits)

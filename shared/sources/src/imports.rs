@@ -3,11 +3,11 @@
 use crate::input::{self, EXTENSIONS, Reason, Syntax};
 use crate::invalid::InvalidText;
 use crate::project::Project;
-use crate::text::{LinkedSchema, SchemaText, SourceFile};
-use crate::tree::{Content, FileTree, unreadable, without_dots};
+use crate::text::{Import, LinkedSchema, SchemaText, SourceFile};
+use crate::tree::{Content, FileTree, is_no_text, unreadable, without_dots};
 use percent_encoding::percent_decode_str;
 use registrar_client::{Error, ErrorKind};
-use registrar_formats::NamedText;
+use registrar_formats::review::{path_of_url, relative_to};
 use registrar_model::SchemaType;
 use std::cell::RefCell;
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -27,6 +27,8 @@ pub(crate) struct Reader<'a> {
     /// The folder of the source, then the other folders with imports.
     pub(crate) roots: Vec<PathBuf>,
     files: HashMap<(PathBuf, Reason), Schemas>,
+    /// The direct imports of each schema, by its label.
+    direct: HashMap<String, Rc<[Import]>>,
     /// The definitions of each Avro name and `$id`; read at the first need.
     definitions: Option<HashMap<String, Vec<Definition>>>,
     /// The files that schemas have imported.
@@ -37,14 +39,6 @@ struct Definition {
     schema: Rc<SchemaText>,
     root: usize,
     is_nested: bool,
-}
-
-/// A schema that another one uses, directly or not.
-#[derive(Clone)]
-pub(crate) struct Import {
-    /// The name of the reference, as seen from the schema at the top.
-    pub(crate) name: String,
-    pub(crate) schema: Rc<SchemaText>,
 }
 
 impl<'a> Reader<'a> {
@@ -63,6 +57,7 @@ impl<'a> Reader<'a> {
             shown,
             roots,
             files: HashMap::new(),
+            direct: HashMap::new(),
             definitions: None,
             imported: RefCell::default(),
         }
@@ -133,10 +128,8 @@ impl<'a> Reader<'a> {
     }
 
     pub(crate) fn link(&mut self, own: Rc<SchemaText>) -> Result<LinkedSchema, Error> {
-        let named = |one: Import| NamedText { name: one.name, text: one.schema.text.clone() };
         let imports = self.all_imports(&own)?;
-        let files = imports.iter().map(|one| Rc::clone(&one.schema)).collect();
-        Ok(LinkedSchema { files, ..LinkedSchema::new(own, imports.into_iter().map(named).collect()) })
+        Ok(LinkedSchema::new(own, imports))
     }
 
     /// Returns what a schema uses directly or not, dependencies first.
@@ -146,24 +139,32 @@ impl<'a> Reader<'a> {
             |one: &SchemaText| if one.schema_type == SchemaType::Avro { one.links.defined.clone() } else { Vec::new() };
         let (mut known, mut all) = (settled(own).into_iter().collect::<HashSet<_>>(), Vec::new());
         let top = Import { name: String::new(), schema: Rc::clone(own) };
-        let mut open = vec![(top, self.direct_imports(own)?.into_iter())];
-        while let Some((user, waiting)) = open.last_mut() {
-            let Some(Import { name, schema }) = waiting.next() else {
-                all.extend(open.pop().filter(|_| !open.is_empty()).map(|(done, _)| done));
+        let mut open = vec![(top, self.direct_imports(own)?, 0)];
+        while let Some((user, direct, next)) = open.last_mut() {
+            let Some(Import { name, schema }) = direct.get(*next) else {
+                all.extend(open.pop().map(|(done, ..)| done));
                 continue;
             };
-            let name = user.name_of(&name);
-            if known.insert(name.clone()) {
+            *next += 1;
+            let name = user.name_of(name);
+            if !known.contains(&name) {
+                let schema = Rc::clone(schema);
+                known.insert(name.clone());
                 known.extend(settled(&schema));
-                let inner = self.direct_imports(&schema)?.into_iter();
-                open.push((Import { name, schema }, inner));
+                let inner = self.direct_imports(&schema)?;
+                open.push((Import { name, schema }, inner, 0));
             }
         }
+        // The last one is the schema itself.
+        all.pop();
         Ok(all)
     }
 
     /// Returns what a schema uses itself, by the names in its text. An Avro file counts once, by its first type.
-    pub(crate) fn direct_imports(&mut self, user: &SchemaText) -> Result<Vec<Import>, Error> {
+    pub(crate) fn direct_imports(&mut self, user: &SchemaText) -> Result<Rc<[Import]>, Error> {
+        if let Some(known) = self.direct.get(&user.label) {
+            return Ok(Rc::clone(known));
+        }
         let mut all = Vec::<Import>::new();
         for name in &user.links.needed {
             let Some(schema) = self.find(user, name)? else { continue };
@@ -175,7 +176,7 @@ impl<'a> Reader<'a> {
                 all.push(Import { name: schema.links.defined.first().unwrap_or(name).clone(), schema });
             }
         }
-        Ok(all)
+        Ok(Rc::clone(self.direct.entry(user.label.clone()).or_insert(all.into())))
     }
 
     fn find(&mut self, user: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Error> {
@@ -185,12 +186,19 @@ impl<'a> Reader<'a> {
             SchemaType::Json => (above.take(1).chain(roots).collect(), percent_decode_str(name).decode_utf8_lossy()),
             SchemaType::Protobuf => (roots.clone().take(1).chain(above).chain(roots).collect(), name.into()),
         };
-        let Some(path) =
-            folders.iter().map(|folder| without_dots(&folder.join(&*file))).find(|path| self.tree.has(path))
-        else {
-            let is_known = user.schema_type == SchemaType::Protobuf || name.contains("://json-schema.org/");
-            return if is_known { Ok(None) } else { self.definer(user, name) };
+        let tree = self.tree;
+        let first_with = |folders: &[&Path], file: &str| {
+            folders.iter().map(|folder| without_dots(&folder.join(file))).find(|path| tree.has(path))
         };
+        let mut path = first_with(&folders, &file);
+        if path.is_none() && user.schema_type != SchemaType::Protobuf && !name.contains("://json-schema.org/") {
+            // `pull` puts a document without an `$id` at the host and path of its URL.
+            path = if name.contains("://") { first_with(&folders, &path_of_url(name)) } else { None };
+            if let Some(definer) = self.definer(user, name)? {
+                return Ok(Some(definer));
+            }
+        }
+        let Some(path) = path else { return Ok(None) };
         let schemas =
             self.read(&path, Reason::Named(Some(user.schema_type))).map_err(|error| unreadable(&path, &error))?;
         Ok(schemas.into_iter().next())
@@ -201,12 +209,11 @@ impl<'a> Reader<'a> {
         if self.definitions.is_none() {
             self.definitions = Some(self.read_definitions()?);
         }
-        // A `$ref` is relative to the `$id`.
-        let url = own_url(user).map(|url| relative_to(url, name));
+        let resolved = user.resolved(name);
         let rank = |one: &Definition| {
             (one.root, one.is_nested, one.schema.path().parent() != user.path().parent(), one.schema.is_converted())
         };
-        let found = self.definitions.iter().filter_map(|all| all.get(url.as_deref().unwrap_or(name))).flatten();
+        let found = self.definitions.iter().filter_map(|all| all.get(&resolved)).flatten();
         let mut found: Vec<_> = found.filter(|one| one.schema.schema_type == user.schema_type).collect();
         if found.len() > 1 {
             let files: Vec<_> = found.iter().map(|one| one.schema.path()).collect();
@@ -217,7 +224,9 @@ impl<'a> Reader<'a> {
         // An old commit cannot be repaired, so there the copy that still exists counts.
         found.sort_by_key(|one| (rank(one), !one.schema.path().exists()));
         match found[..] {
-            [first, second, ..] if rank(first) == rank(second) && !self.tree.is_from_git(user.path()) => {
+            [first, second, ..]
+                if rank(first) == rank(second) && !are_copies(&found) && !self.tree.is_from_git(user.path()) =>
+            {
                 let (user, first, second) = (&user.label, &first.schema.label, &second.schema.label);
                 Err(format!("{user} uses {name}, which both {first} and {second} define; keep one of them").into())
             }
@@ -232,8 +241,12 @@ impl<'a> Reader<'a> {
             for file in self.tree.files_below(folder)?.into_iter().filter(has_names).collect::<Vec<_>>() {
                 // Excluded files come last, since they are often copies.
                 let root = root + if self.project.excludes(&file, folder) { self.roots.len() } else { 0 };
-                // An unreadable file defines nothing. If it was needed, the parser names the type that is missing.
-                for schema in self.read(&file, Reason::Found).unwrap_or_default() {
+                let schemas = match self.read(&file, Reason::Found) {
+                    // Such a file defines nothing. If it was needed, the parser names the type that is missing.
+                    Err(error) if is_no_text(&error) || self.project.excludes(&file, folder) => continue,
+                    schemas => schemas.map_err(|error| unreadable(&file, &error))?,
+                };
+                for schema in schemas {
                     for (place, name) in schema.links.defined.iter().enumerate() {
                         let definition = Definition { schema: Rc::clone(&schema), root, is_nested: place > 0 };
                         all.entry(name.clone()).or_default().push(definition);
@@ -242,6 +255,18 @@ impl<'a> Reader<'a> {
             }
         }
         Ok(all)
+    }
+}
+
+/// Copies of one JSON Schema mean the same, whichever is taken.
+fn are_copies(found: &[&Definition]) -> bool {
+    found.iter().all(|one| one.schema.schema_type == SchemaType::Json && one.schema.is_copy_of(&found[0].schema))
+}
+
+impl SchemaText {
+    /// Returns the name that another file must define. A `$ref` is relative to the `$id`.
+    pub(crate) fn resolved(&self, written: &str) -> String {
+        own_url(self).map_or_else(|| written.to_owned(), |url| relative_to(url, written))
     }
 }
 
@@ -256,18 +281,6 @@ impl Import {
     }
 }
 
-pub(crate) fn own_url(schema: &SchemaText) -> Option<&str> {
+fn own_url(schema: &SchemaText) -> Option<&str> {
     schema.links.defined.first().map(String::as_str).filter(|id| id.contains("://"))
-}
-
-pub(crate) fn relative_to(base: &str, written: &str) -> String {
-    match base.rsplit_once('/') {
-        Some((folder, _)) if !written.contains(':') => {
-            let (scheme, folder) = folder.split_at(folder.find("://").map_or(0, |end| end + "://".len()));
-            let host = folder.split('/').next().filter(|_| !scheme.is_empty());
-            let (folder, written) = host.zip(written.strip_prefix('/')).unwrap_or((folder, written));
-            format!("{scheme}{}", without_dots(&Path::new(folder).join(written)).display())
-        }
-        _ => written.to_owned(),
-    }
 }

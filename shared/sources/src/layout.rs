@@ -2,10 +2,10 @@
 
 use crate::imports::Reader;
 use crate::input::{Reason, Syntax};
-use crate::text::{LinkedSchema, SchemaText};
+use crate::text::{Import, LinkedSchema, SchemaText};
 use crate::tree::unreadable;
 use registrar_client::Error;
-use registrar_formats::NamedText;
+
 use registrar_model::{Level, Reference, Subject};
 use serde_json::Value;
 use std::collections::{BTreeMap, HashSet};
@@ -34,7 +34,7 @@ pub(crate) struct Version {
 
 enum Step {
     Read(Subject, Reference),
-    Keep(NamedText),
+    Keep(Import),
 }
 
 pub(crate) fn number_of(file: &Path) -> Option<u32> {
@@ -143,7 +143,7 @@ impl Layout {
                     let Some((folder, file)) = found else { continue };
                     let schemas = reader.read(file, Reason::Named(Some(own.schema_type)));
                     let schemas = schemas.map_err(|error| unreadable(file, &error))?;
-                    steps.extend(schemas.first().map(|one| Step::Keep(NamedText { name, text: one.text.clone() })));
+                    steps.extend(schemas.first().map(|one| Step::Keep(Import { name, schema: Rc::clone(one) })));
                     steps.extend(folder.steps(number));
                 }
                 Step::Read(..) => {}

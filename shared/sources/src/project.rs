@@ -248,7 +248,7 @@ fn merged(base: Option<Map<String, Value>>, over: Option<Map<String, Value>>) ->
 
 /// Whether a file has only settings of `serve --config`, for which people choose the same name. One that cannot be read counts as
 /// that of a project, so that its error is reported.
-fn is_of_server(file: &Path) -> bool {
+pub(crate) fn is_of_server(file: &Path) -> bool {
     let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
     let is_setting = |key: &String| declared::all().any(|one| one.about().is_for_serve() && one.about().key() == *key);
     let table = text.ok().and_then(|text| text.parse::<toml::Table>().ok());
@@ -378,6 +378,12 @@ impl Project {
 
     pub(crate) fn roots(&self) -> &[PathBuf] {
         &self.section.roots
+    }
+
+    /// Returns the path of a file from the folder of a project that has no `roots`.
+    pub(crate) fn path_without_roots(&self, file: &Path) -> Option<String> {
+        let below = file.strip_prefix(self.folder.as_ref()?).ok()?;
+        self.roots().is_empty().then(|| with_slashes(below))
     }
 
     pub(crate) fn include(&self) -> &[PathBuf] {

@@ -1,17 +1,17 @@
 //! Registered schemas with their references as files that other tools can use.
 
 use crate::bundle::bundled;
-use crate::imports::{own_url, relative_to};
 use crate::input::Syntax;
+use crate::project::{PROJECT_FILE, Project};
 use crate::registered;
 use crate::text::{LinkedSchema, SchemaText};
-use crate::tree::{with_slashes, without_dots};
-use percent_encoding::percent_decode_str;
+use crate::tree::with_slashes;
 use registrar_api::{SchemaReference, SchemaString};
 use registrar_client::{Error, RegistryClient, Reporter, Whole, calls};
 use registrar_formats::json_text::indented;
 use registrar_formats::protobuf::built_in_text;
-use registrar_formats::{Schema, Strictness, parse};
+use registrar_formats::review::{Likeness, document_paths};
+use registrar_formats::{NamedText, Schema, Strictness, parse};
 use registrar_model::{Reference, SchemaType, Subject};
 use serde::Serialize;
 use std::collections::{BTreeMap, HashSet};
@@ -22,11 +22,11 @@ use std::rc::Rc;
 /// Most files of one schema. A faulty server could name new references for ever.
 const MAX_FILES: usize = 10_000;
 
-/// How far a `$ref` may lead upwards from a schema, which is put into as many folders.
-const MAX_LEVELS_UP: usize = 8;
+/// Two files with one record would have one subject in a push.
+const SUBJECTS_BY_FILE: &str = "[[subjects]]\nfiles = \"*.avsc\"\nsubject = \"{stem}\"\n";
 
 /// A file of a pull.
-#[derive(Serialize)]
+#[derive(Clone, Default, Serialize)]
 pub struct Pulled {
     /// Its path in the folder.
     pub file: String,
@@ -34,6 +34,10 @@ pub struct Pulled {
     pub source: String,
     #[serde(skip)]
     text: String,
+    #[serde(skip)]
+    subject: String,
+    #[serde(skip)]
+    version: u32,
 }
 
 /// The files of a pull. Nothing is written before all are known.
@@ -41,26 +45,71 @@ pub struct Pull<'a> {
     client: &'a RegistryClient,
     reporter: &'a dyn Reporter,
     files: BTreeMap<PathBuf, Pulled>,
-    /// The Protobuf files that were asked for. One that is also imported is written once, since protoc refuses a second definition.
-    tops: Vec<(PathBuf, Pulled)>,
+    asked: Vec<Asked>,
 }
 
-/// A schema with the path that its user needs it at.
-struct Wanted {
-    path: PathBuf,
+/// A schema that the user has named, with all that it refers to.
+struct Asked {
+    language: SchemaType,
+    own: Pulled,
+    imports: Vec<Needed>,
+}
+
+struct Needed {
+    pulled: Pulled,
     /// The URL that a `$ref` to it resolves to, if any.
     url: Option<String>,
-    subject: Subject,
-    version: String,
+    is_found_by_id: bool,
 }
 
-fn with_extension(name: &str, language: SchemaType) -> PathBuf {
+impl Asked {
+    /// Gives each file its path. So far an import has the name of its reference.
+    fn placed(language: SchemaType, mut own: Pulled, imports: Vec<Pulled>) -> Result<Self, Error> {
+        own.file = with_extension(&Subject::parse(&own.subject).name().replace(':', "_"), language);
+        check_inside(Path::new(&own.file), &own.source)?;
+        let mut needed = Vec::new();
+        if language == SchemaType::Json {
+            let texts: Vec<_> =
+                imports.iter().map(|one| NamedText { name: one.file.clone(), text: one.text.clone() }).collect();
+            for one in document_paths(&own.file, &own.text, &texts).map_err(|why| format!("{}: {why}", own.source))? {
+                match one.reference {
+                    Some(at) => needed.push(Needed {
+                        pulled: Pulled { file: one.path, ..imports[at].clone() },
+                        url: one.url,
+                        is_found_by_id: one.is_found_by_id,
+                    }),
+                    None => own.file = one.path,
+                }
+            }
+        } else {
+            for mut pulled in imports {
+                if language == SchemaType::Avro {
+                    pulled.file = with_extension(&pulled.file, language);
+                }
+                needed.push(Needed { pulled, url: None, is_found_by_id: false });
+            }
+        }
+        Ok(Self { language, own, imports: needed })
+    }
+
+    /// Returns its text with the documents inside that a validator would fetch, unless the user has asked for those too.
+    fn bundle(&self, asked: &HashSet<&String>) -> Result<Option<String>, Error> {
+        if self.imports.iter().all(|one| one.url.is_none() || asked.contains(&one.pulled.subject)) {
+            return Ok(None);
+        }
+        let by_url = self.imports.iter().filter_map(|one| Some((one.url.clone()?, one.pulled.text.clone()))).collect();
+        let whole = bundled(&self.own.text, &by_url).map_err(|why| format!("{}: {why}", self.own.source))?;
+        Ok(Some(format!("{}\n", indented(&whole).trim_end())))
+    }
+}
+
+fn with_extension(name: &str, language: SchemaType) -> String {
     let (extension, syntax) = match language {
         SchemaType::Avro => ("avsc", Syntax::Avro),
         SchemaType::Protobuf => ("proto", Syntax::Protobuf),
         SchemaType::Json => ("json", Syntax::Json),
     };
-    if Syntax::of(Path::new(name)) == Some(syntax) { name.into() } else { format!("{name}.{extension}").into() }
+    if Syntax::of(Path::new(name)) == Some(syntax) { name.into() } else { format!("{name}.{extension}") }
 }
 
 /// Refuses what could lead out of the folder on any system, and hidden names such as `.git`.
@@ -81,37 +130,21 @@ fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
     .into())
 }
 
-/// Returns where a schema at `user` needs a reference, if the paths begin at the folder of the schema at the top.
-fn path_of(user: &Path, text: &SchemaText, name: &str) -> PathBuf {
-    match text.schema_type {
-        SchemaType::Avro => with_extension(name, SchemaType::Avro),
-        SchemaType::Protobuf => name.into(),
-        SchemaType::Json => {
-            let name_in_files = percent_decode_str(name.split('#').next().unwrap_or(name)).decode_utf8_lossy();
-            match name_in_files.split_once("://") {
-                Some((_, address)) => address.replace(':', "_").into(),
-                None if text.links.needed.iter().any(|one| one == name) => {
-                    without_dots(&user.with_file_name(&*name_in_files))
-                }
-                None => without_dots(Path::new(&*name_in_files)),
-            }
-        }
-    }
-}
-
 impl<'a> Pull<'a> {
     /// Nothing is called yet.
     pub fn new(client: &'a RegistryClient, reporter: &'a dyn Reporter) -> Self {
-        Self { client, reporter, files: BTreeMap::new(), tops: Vec::new() }
+        Self { client, reporter, files: BTreeMap::new(), asked: Vec::new() }
     }
 
     /// Reads a version, or `latest`, with all that it refers to.
     pub async fn add(&mut self, subject: &str, version: &str) -> Result<(), Error> {
-        let top =
-            Wanted { path: PathBuf::new(), url: None, subject: Subject::parse(subject), version: version.to_owned() };
-        let (mut waiting, mut found, mut seen) = (vec![top], Vec::new(), HashSet::new());
-        let (mut language, mut folder, mut by_url) = (SchemaType::Avro, PathBuf::new(), BTreeMap::new());
-        while let Some(Wanted { mut path, url, subject, version }) = waiting.pop() {
+        let mut waiting = vec![(None, Subject::parse(subject), version.to_owned())];
+        let (mut found, mut seen, mut language) = (Vec::new(), HashSet::new(), SchemaType::Avro);
+        while let Some((name, subject, version)) = waiting.pop() {
+            // As in the registry, the first use of a name decides.
+            if !seen.insert(name.clone()) {
+                continue;
+            }
             if found.len() == MAX_FILES {
                 return Err(format!("the schema refers to more than {MAX_FILES} others").into());
             }
@@ -130,38 +163,21 @@ impl<'a> Pull<'a> {
             let (own, references) = (Rc::new(registered::text_of(&answer, source.clone())?), answer.references);
             if found.is_empty() {
                 language = own.schema_type;
-                path = with_extension(&subject.name().replace(':', "_"), language);
-                check_inside(&path, &source)?;
-                if language == SchemaType::Json {
-                    folder = path.parent().unwrap_or(&folder).to_owned();
-                    path = path.file_name().unwrap_or_default().into();
-                }
             }
-            by_url.extend(url.clone().map(|url| (url, own.text.clone())));
-            let base = url.as_deref().or(own_url(&own));
-            for one in references.iter().cloned().map(Reference::from) {
-                let url = base.map_or_else(|| one.name.clone(), |base| relative_to(base, &one.name));
-                let wanted = Wanted {
-                    path: path_of(&path, &own, &one.name),
-                    url: Some(url).filter(|url| language == SchemaType::Json && url.contains("://")),
-                    subject: one.target(subject.context()),
-                    version: one.version.to_string(),
-                };
-                // The first use of a name decides in the registry, but a `$ref` of one name may mean two files.
-                if seen.insert((wanted.path.clone(), wanted.url.clone())) {
-                    waiting.push(wanted);
-                }
+            for one in references.iter().rev().cloned().map(Reference::from) {
+                waiting.push((Some(one.name.clone()), one.target(subject.context()), one.version.to_string()));
             }
             let text = self.file_text(own, &subject, references).await?;
-            found.push((path, Pulled { file: String::new(), source, text }));
+            found.push(Pulled {
+                file: name.unwrap_or_default(),
+                source,
+                text,
+                subject: subject.to_string(),
+                version: answer.version.unwrap_or_default(),
+            });
         }
-        if let Some((_, top)) = found.first_mut().filter(|_| !by_url.is_empty()) {
-            top.text = format!(
-                "{}\n",
-                indented(&bundled(&top.text, &by_url).map_err(|why| format!("{}: {why}", top.source))?).trim_end()
-            );
-        }
-        self.place(found, language, folder)
+        self.asked.push(Asked::placed(language, found.remove(0), found)?);
+        Ok(())
     }
 
     /// Avro has no imports, so each of its files stands alone.
@@ -180,45 +196,75 @@ impl<'a> Pull<'a> {
             },
             SchemaType::Avro if !references.is_empty() => {
                 let references = self.client.referenced_texts(Some(&subject.to_string()), references).await?;
-                indented(&LinkedSchema::new(own, references).parsed()?.formatted("resolved"))
+                indented(&LinkedSchema::with_registered(own, Vec::new(), references).parsed()?.formatted("resolved"))
             }
             SchemaType::Avro | SchemaType::Json => indented(&own.text),
         };
         Ok(format!("{}\n", text.trim_end()))
     }
 
-    fn place(&mut self, found: Vec<(PathBuf, Pulled)>, language: SchemaType, mut folder: PathBuf) -> Result<(), Error> {
-        if language == SchemaType::Json {
-            let levels_up = |path: &PathBuf| path.components().take_while(|part| *part == Component::ParentDir).count();
-            let needed = found.iter().map(|(path, _)| levels_up(path)).max().unwrap_or(0).min(MAX_LEVELS_UP);
-            let stem = found.first().and_then(|(path, _)| path.file_stem()).unwrap_or_default();
-            (folder.components().count()..needed).for_each(|_| folder.push(stem));
+    async fn merge(&mut self, asked: &[Asked]) -> Result<(), Error> {
+        let texts: HashSet<_> = asked.iter().map(|one| &one.own.text).collect();
+        for Needed { pulled, is_found_by_id, .. } in asked.iter().flat_map(|one| &one.imports) {
+            if !(*is_found_by_id && texts.contains(&pulled.text)) {
+                self.keep(pulled.clone()).await?;
+            }
         }
-        for (place, (path, pulled)) in found.into_iter().enumerate() {
-            let path = if language == SchemaType::Json { without_dots(&folder.join(path)) } else { path };
-            if place == 0 && language == SchemaType::Protobuf {
-                self.tops.push((path, pulled));
-            } else {
-                self.keep(path, pulled)?;
+        for Asked { language, own, .. } in asked {
+            // A file that is also imported is written once, since protoc refuses a second definition.
+            let defines = *language == SchemaType::Protobuf
+                && ["message ", "enum ", "service ", "extend "].iter().any(|word| own.text.contains(word));
+            if !(defines && self.files.values().any(|other| other.text == own.text)) {
+                self.keep(own.clone()).await?;
+            }
+        }
+        let subjects = asked.iter().map(|one| &one.own.subject).collect();
+        for one in asked {
+            if let Some((text, file)) = one.bundle(&subjects)?.zip(self.files.get_mut(Path::new(&one.own.file))) {
+                file.text = text;
             }
         }
         Ok(())
     }
 
-    fn keep(&mut self, path: PathBuf, mut pulled: Pulled) -> Result<(), Error> {
+    async fn keep(&mut self, mut pulled: Pulled) -> Result<(), Error> {
+        let path = PathBuf::from(&pulled.file);
         check_inside(&path, &pulled.source)?;
         pulled.file = with_slashes(&path);
-        match self.files.get(&path) {
-            Some(other) if other.text != pulled.text => {
-                let (file, one, other) = (&pulled.file, &other.source, &pulled.source);
-                Err(format!("{one} and {other} differ, and both belong at {file}; pull them into different folders")
-                    .into())
-            }
-            _ => {
-                self.files.entry(path).or_insert(pulled);
-                Ok(())
-            }
+        if let Some(other) = self.files.remove(&path) {
+            pulled = if other.text == pulled.text { other } else { self.authored([other, pulled]).await? };
         }
+        self.files.insert(path, pulled);
+        Ok(())
+    }
+
+    /// Two versions fit one file only if the later is the earlier in the spelling of a producer.
+    async fn authored(&self, mut both: [Pulled; 2]) -> Result<Pulled, Error> {
+        both.sort_by_key(|one| one.version);
+        let [earlier, later] = both;
+        let read = async |one: &Pulled| registered::numbered(self.client, &one.subject, one.version).await;
+        if read(&later).await?.likeness_to(&read(&earlier).await?) == Likeness::Different {
+            let (file, one, other) = (&later.file, &earlier.source, &later.source);
+            return Err(format!(
+                "{one} and {other} differ, and both belong at {file}; pull them into different folders"
+            )
+            .into());
+        }
+        Ok(earlier)
+    }
+
+    fn repeats_a_record(&self) -> bool {
+        let avro = self.files.iter().filter(|(path, _)| Syntax::of(path) == Some(Syntax::Avro));
+        let mut schemas = avro.map(|(_, one)| SchemaText::new(String::new(), SchemaType::Avro, one.text.clone()));
+        let mut seen = HashSet::new();
+        schemas.any(|one| one.record_name().is_some_and(|name| !seen.insert(name.to_owned())))
+    }
+
+    fn add_own_text(&mut self, file: String, text: &str) {
+        self.files.insert(
+            file.clone().into(),
+            Pulled { file, source: "built in".to_owned(), text: text.to_owned(), ..Pulled::default() },
+        );
     }
 
     /// Adds the files that a registry knows without a reference. protoc brings only those of `google/protobuf`.
@@ -229,23 +275,22 @@ impl<'a> Pull<'a> {
         };
         let mut waiting: Vec<_> = self.files.values().flat_map(|one| imports(&one.text)).collect();
         while let Some(file) = waiting.pop() {
-            if let Some(text) = built_in_text(&file).filter(|_| !file.starts_with("google/protobuf/"))
+            if let Some(text) = built_in_text(&file)
+                && !file.starts_with("google/protobuf/")
                 && !self.files.contains_key(Path::new(&file))
             {
                 waiting.extend(imports(text));
-                self.files
-                    .insert(file.clone().into(), Pulled { file, source: "built in".to_owned(), text: text.to_owned() });
+                self.add_own_text(file, text);
             }
         }
     }
 
     /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
-    pub fn write(mut self, folder: &Path, replaces: bool) -> Result<Vec<Pulled>, Error> {
-        for (path, pulled) in std::mem::take(&mut self.tops) {
-            let defines = ["message ", "enum ", "service ", "extend "].iter().any(|word| pulled.text.contains(word));
-            if !(defines && self.files.values().any(|other| other.text == pulled.text)) {
-                self.keep(path, pulled)?;
-            }
+    pub async fn write(mut self, folder: &Path, replaces: bool) -> Result<Vec<Pulled>, Error> {
+        let asked = std::mem::take(&mut self.asked);
+        self.merge(&asked).await?;
+        if self.repeats_a_record() && !Project::find(None, folder, None)?.exists() {
+            self.add_own_text(PROJECT_FILE.to_owned(), SUBJECTS_BY_FILE);
         }
         self.add_built_in();
         let at = |path: &Path, why: &dyn std::fmt::Display| Error::from(format!("{}: {why}", path.display()));

@@ -28,6 +28,15 @@ pub async fn fetch(
     linked(client, client.schema(call).await?.typed, label).await
 }
 
+pub(crate) async fn numbered(client: &RegistryClient, subject: &str, version: u32) -> Result<LinkedSchema, Error> {
+    fetch(
+        client,
+        calls::version(subject, version).flag("deleted", true).read_as(),
+        format!("subject:{subject}@{version}"),
+    )
+    .await
+}
+
 /// Fetches the references of a schema, which messages name by `label`.
 pub async fn linked(
     client: &RegistryClient,
@@ -36,7 +45,7 @@ pub async fn linked(
 ) -> Result<LinkedSchema, Error> {
     let own = Rc::new(text_of(&found, label)?);
     let texts = client.referenced_texts(found.subject.as_deref(), found.references.clone()).await?;
-    Ok(LinkedSchema { registered: found.references, ..LinkedSchema::new(own, texts) })
+    Ok(LinkedSchema::with_registered(own, found.references, texts))
 }
 
 pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaText, Error> {

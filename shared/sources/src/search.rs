@@ -252,8 +252,12 @@ impl Search {
         let has_vanished =
             |file: &PathBuf| Syntax::of(file).is_some() && !file.exists() && !self.project.excludes(file, top);
         for file in tree.files_below(top)?.into_iter().filter(has_vanished) {
-            // These files are not asked for, so one that cannot be read or linked must not fail the command by itself.
-            for own in reader.read(&file, Reason::Found).unwrap_or_default() {
+            // These files are not asked for, so one that is no text or cannot be linked must not fail the command by itself.
+            let schemas = match reader.read(&file, Reason::Found) {
+                Err(error) if tree::is_no_text(&error) => continue,
+                schemas => schemas.map_err(|error| unreadable(&file, &error))?,
+            };
+            for own in schemas {
                 let schema = reader.link(Rc::clone(&own)).unwrap_or(LinkedSchema::new(own, Vec::new()));
                 let entry = Entry { is_beside: true, ..Entry::of(schema) };
                 set.entries.entry(entry.schema.own.identity()).or_insert(entry);
@@ -342,6 +346,7 @@ impl Search {
     fn list_folder<'a>(&self, mut reader: Reader<'a>, root: &Path) -> Result<Listing<'a>, Error> {
         let tree = reader.tree;
         let mut files = tree.files_below(root)?;
+        files.retain(|file| !file.ends_with(MANIFEST) || !self.project.excludes(file, root));
         let around = root.parent().filter(|_| tree.has(&root.join(MANIFEST))).map(|above| tree.files_below(above));
         let layout = Layout::find(&reader, around.transpose()?.as_ref().unwrap_or(&files), self.project.exists())?;
         files.retain(|file| tree.wants(file) && !self.project.excludes(file, root) && !layout.passes_over(file));
@@ -360,12 +365,7 @@ impl Search {
                     );
                     continue;
                 }
-                Some(Err(error))
-                    if [io::ErrorKind::FileTooLarge, io::ErrorKind::InvalidData, io::ErrorKind::NotFound]
-                        .contains(&error.kind()) =>
-                {
-                    error.to_string()
-                }
+                Some(Err(error)) if tree::is_no_text(&error) => error.to_string(),
                 Some(Err(error)) => return Err(unreadable(&file, &error)),
                 None if is_of_other_syntax(tree, &file) => {
                     format!("it is not an {EXTENSIONS} file, and no rule of registrar.toml gives it a `type`")

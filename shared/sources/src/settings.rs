@@ -117,7 +117,7 @@ pub(crate) fn normal_text(schema: &LinkedSchema) -> String {
 }
 
 fn digest(old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
-    let imports: BTreeSet<_> = new.references.iter().map(|one| &one.text).collect();
+    let imports: BTreeSet<_> = new.imports.iter().map(|one| &one.schema.text).collect();
     let mut hash = Sha256::new();
     for text in [&old.map(normal_text).unwrap_or_default(), &new.own.text].into_iter().chain(imports) {
         // The documentation of IDL has the line ends of the checkout, escaped.

@@ -1,8 +1,8 @@
 //! The subject of a file that no rule names: its import path, its full record name, or its path below its root.
 
-use crate::imports::{Import, Reader};
+use crate::imports::Reader;
 use crate::project::Project;
-use crate::text::{LinkedSchema, SchemaText};
+use crate::text::{Import, LinkedSchema, SchemaText};
 use crate::tree::with_slashes;
 use registrar_model::SchemaType;
 use std::collections::{BTreeSet, HashMap};

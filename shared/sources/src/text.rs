@@ -3,13 +3,23 @@
 use crate::invalid::InvalidText;
 use registrar_api::SchemaReference;
 use registrar_client::Error;
-use registrar_formats::review::{Links, Lint, Outline, ineffective_attributes, links, outline};
-use registrar_formats::{NamedText, Schema, Strictness, parse};
+use registrar_explain::Version;
+use registrar_formats::protobuf::{FilePool, ProtobufFile, ProtobufSchema};
+use registrar_formats::review::{Likeness, likeness};
+use registrar_formats::review::{Links, Lint, Outline, Site, ineffective_attributes, links, outline};
+use registrar_formats::{NamedText, Schema, SchemaError, Strictness, parse};
 use registrar_model::SchemaType;
 use serde_json::{Value, json};
+use std::cell::{OnceCell, RefCell};
+use std::collections::HashMap;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
+
+thread_local! {
+    /// A command meets most texts many times: as imports, and in each revision.
+    static POOL: FilePool = FilePool::default();
+}
 
 /// A schema in the form that a registry takes.
 pub struct SchemaText {
@@ -20,6 +30,9 @@ pub struct SchemaText {
     pub(crate) text: String,
     /// A text with bad syntax has none. The parser reports it if the text is used.
     pub(crate) links: Links,
+    pub(crate) protobuf: OnceCell<Result<ProtobufFile, SchemaError>>,
+    /// The lines of the causes that have been located in it. Each schema that imports it has them too.
+    pub(crate) located: RefCell<Located>,
     /// `None` for a registered schema.
     pub(crate) file: Option<Rc<SourceFile>>,
     /// The full name of the type, in a file that has several.
@@ -27,6 +40,8 @@ pub struct SchemaText {
     /// Why the file gives no text.
     pub(crate) fault: Option<InvalidText>,
 }
+
+type Located = HashMap<(Site, &'static str), (usize, String)>;
 
 /// A file as its author wrote it.
 pub(crate) struct SourceFile {
@@ -40,17 +55,48 @@ pub(crate) struct SourceFile {
 pub struct LinkedSchema {
     /// The schema itself.
     pub own: Rc<SchemaText>,
-    pub(crate) references: Vec<NamedText>,
-    /// Those of the references that come from files.
-    pub(crate) files: Vec<Rc<SchemaText>>,
+    pub(crate) imports: Rc<[Import]>,
+    /// The schema as it is parsed, if that is Protobuf.
+    protobuf: Rc<OnceCell<Result<ProtobufSchema, SchemaError>>>,
     /// Its own references as a request names them, if they are registered.
     pub(crate) registered: Vec<SchemaReference<'static>>,
 }
 
+/// A schema that another one uses, directly or not.
+#[derive(Clone)]
+pub(crate) struct Import {
+    /// The name of the reference, as seen from the schema at the top.
+    pub(crate) name: String,
+    pub(crate) schema: Rc<SchemaText>,
+}
+
+impl PartialEq for Import {
+    fn eq(&self, other: &Self) -> bool {
+        self.name == other.name && self.schema.text == other.schema.text
+    }
+}
+
 impl SchemaText {
     pub(crate) fn new(label: String, schema_type: SchemaType, text: String) -> Self {
-        let links = links(schema_type, &text).unwrap_or_default();
-        Self { label, schema_type, text, links, file: None, member: None, fault: None }
+        let (links, protobuf, located) = Default::default();
+        let mut schema =
+            Self { label, schema_type, text, links, protobuf, located, file: None, member: None, fault: None };
+        let found = match schema_type {
+            SchemaType::Protobuf => schema.protobuf().map(|file| file.links()),
+            SchemaType::Avro | SchemaType::Json => self::links(schema_type, &schema.text),
+        };
+        schema.links = found.unwrap_or_default();
+        schema
+    }
+
+    /// Whether two texts are equal, or are the same JSON value.
+    pub(crate) fn is_copy_of(&self, other: &Self) -> bool {
+        let [own, theirs] = [self, other].map(|one| serde_json::from_str::<Value>(&one.text).ok());
+        self.text == other.text || (own.is_some() && own == theirs)
+    }
+
+    fn protobuf(&self) -> Result<ProtobufFile, SchemaError> {
+        self.protobuf.get_or_init(|| POOL.with(|pool| pool.read(&self.text))).clone()
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -91,22 +137,71 @@ impl SchemaText {
 }
 
 impl LinkedSchema {
-    pub(crate) fn new(own: Rc<SchemaText>, references: Vec<NamedText>) -> Self {
-        Self { own, references, files: Vec::new(), registered: Vec::new() }
+    pub(crate) fn new(own: Rc<SchemaText>, imports: Vec<Import>) -> Self {
+        Self { own, imports: imports.into(), protobuf: Rc::default(), registered: Vec::new() }
+    }
+
+    /// Takes the references of a request, and the texts that a registry has behind them.
+    pub(crate) fn with_registered(
+        own: Rc<SchemaText>,
+        registered: Vec<SchemaReference<'static>>,
+        texts: Vec<NamedText>,
+    ) -> Self {
+        let import = |NamedText { name, text }| Import {
+            schema: Rc::new(SchemaText::new(name.clone(), own.schema_type, text)),
+            name,
+        };
+        let imports = texts.into_iter().map(import).collect();
+        Self { registered, ..Self::new(own, imports) }
+    }
+
+    /// Adds the imports whose names it lacks.
+    pub(crate) fn and_imports(self, more: &[Import]) -> Self {
+        let further = more.iter().filter(|one| self.imports.iter().all(|known| known.name != one.name));
+        let imports = self.imports.iter().chain(further).cloned().collect();
+        Self { registered: self.registered, ..Self::new(self.own, imports) }
+    }
+
+    /// Compares this version, which a client may have registered, with a file.
+    pub fn likeness_to(&self, file: &Self) -> Likeness {
+        let has = |wanted: &Import| {
+            self.imports.iter().any(|one| one.name == wanted.name && one.schema.is_copy_of(&wanted.schema))
+        };
+        match (self.parsed(), file.parsed()) {
+            (Ok(Schema::Json(_)), _) if !file.imports.iter().all(has) => Likeness::Different,
+            (Ok(sent), Ok(own)) => likeness(&sent, &own),
+            _ => Likeness::Different,
+        }
+    }
+
+    /// Whether it was read from a file, and not from a registry.
+    pub fn is_of_file(&self) -> bool {
+        self.own.file.is_some()
     }
 
     pub(crate) fn file_of(&self, reference: &str) -> Option<&SchemaText> {
-        let text = &self.references.iter().find(|one| one.name == reference)?.text;
-        self.files
-            .iter()
-            .filter(|file| file.text == *text)
-            .min_by_key(|file| !file.path().ends_with(reference))
-            .map(Rc::as_ref)
+        self.imports.iter().find(|one| one.name == reference && one.schema.file.is_some()).map(|one| &*one.schema)
     }
+
+    fn references(&self) -> Vec<NamedText> {
+        self.imports.iter().map(|one| NamedText { name: one.name.clone(), text: one.schema.text.clone() }).collect()
+    }
+
+    /// Takes this schema as it was parsed. Protobuf has its imports within, so their texts are not copied.
+    pub(crate) fn version(&self, parsed: Schema) -> Version {
+        Version::new(parsed, if self.own.schema_type == SchemaType::Protobuf { Vec::new() } else { self.references() })
+    }
+
     pub(crate) fn read(&self, strictness: Strictness) -> Result<Schema, InvalidText> {
         let SchemaText { schema_type, text, fault, .. } = &*self.own;
         fault.clone().map_or(Ok(()), Err)?;
-        Ok(parse(*schema_type, text, &self.references, strictness)?)
+        if *schema_type != SchemaType::Protobuf {
+            return Ok(parse(*schema_type, text, &self.references(), strictness)?);
+        }
+        let imports = self.imports.iter().map(|one| (one.name.as_str(), one.schema.protobuf()));
+        let linked =
+            self.protobuf.get_or_init(|| POOL.with(|pool| ProtobufSchema::pooled(pool, self.own.protobuf()?, imports)));
+        Ok(Schema::Protobuf(linked.clone()?))
     }
 
     /// Parses by the rules for stored schemas.
@@ -137,12 +232,12 @@ impl LinkedSchema {
 
     /// Returns whether both have the same text and refer to the same texts.
     pub fn has_texts_of(&self, other: &Self) -> bool {
-        self.own.text == other.own.text && self.references == other.references
+        self.own.text == other.own.text && self.imports == other.imports
     }
 
     /// Returns the body of a request, unless the schema needs references.
     pub fn request_alone(&self) -> Option<Value> {
-        (self.references.is_empty() && self.own.fault.is_none()).then(|| self.own.request(&[]))
+        (self.imports.is_empty() && self.own.fault.is_none()).then(|| self.own.request(&[]))
     }
 
     /// Returns the failure of a command that needs this schema.

@@ -179,7 +179,7 @@ pub(crate) fn read_any(path: &Path) -> io::Result<Content> {
 }
 
 /// Avro's compiler keeps CRLF in documentation, and producers look for its text. So IDL keeps its line ends.
-fn decode(path: &Path, bytes: &[u8]) -> io::Result<Content> {
+pub(crate) fn decode(path: &Path, bytes: &[u8]) -> io::Result<Content> {
     let text = registrar_text::decode(bytes, Syntax::comments(Syntax::of(path)))?;
     if Syntax::of(path) != Some(Syntax::Idl) {
         return Ok(Content::Text(text));
@@ -228,6 +228,11 @@ fn files_on_disk(folder: &Path) -> io::Result<Vec<PathBuf>> {
 
 pub(crate) fn is_skipped(name: &std::ffi::OsStr) -> bool {
     name.as_encoded_bytes().starts_with(b".") || name == PACKAGES
+}
+
+/// Whether a file is too large, is binary, or is a link to nothing. Any other error says nothing about its content.
+pub(crate) fn is_no_text(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::FileTooLarge | io::ErrorKind::InvalidData | io::ErrorKind::NotFound)
 }
 
 pub(crate) fn unreadable(path: &Path, error: &io::Error) -> Error {

@@ -5,6 +5,7 @@
 //! adds, nor the content, which may be a secret.
 
 mod comments;
+mod date;
 mod encoding;
 mod file;
 mod rewrite;
@@ -13,6 +14,7 @@ mod stream;
 mod terminal;
 
 pub use comments::Comments;
+pub use date::date_time;
 pub use encoding::{check_start, decode, line, secret, secret_bytes};
 pub use file::{MAX_BYTES, expand_home, read, read_bytes, read_from, read_latin1};
 pub use rewrite::{LineEdit, rewritten};

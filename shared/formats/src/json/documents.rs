@@ -269,7 +269,7 @@ fn in_reference(name: &str, error: &SchemaError) -> SchemaError {
 }
 
 /// One step of a pointer within a URI: `%41` and `+` are decoded as in HTML forms, then `~1` and `~0`.
-pub(super) fn unescape(step: &str) -> String {
+pub(crate) fn unescape(step: &str) -> String {
     let mut bytes = Vec::with_capacity(step.len());
     let mut rest = step.bytes();
     while let Some(byte) = rest.next() {

@@ -12,7 +12,7 @@ mod checker;
 mod combined;
 mod compat;
 pub(crate) mod difference_kind;
-mod documents;
+pub(crate) mod documents;
 mod draft;
 mod draft_04_to_07;
 mod draft_2019_on;

@@ -57,12 +57,24 @@ pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
 pub(crate) fn links(text: &str) -> Result<Links, SchemaError> {
     let json = text::read(text)?;
     let (mut waiting, mut needed) = (vec![json.root()], BTreeSet::new());
+    let mut bundled = HashSet::new();
     while let Some(value) = waiting.pop() {
         let document = value.get("$ref").and_then(Value::as_str).map(|target| uri::split_fragment(target).0);
         needed.extend(document.filter(|document| !document.is_empty()).map(str::to_owned));
-        waiting.extend(value.items().chain(value.members().map(|(_, member)| member)));
+        waiting.extend(value.items());
+        for (key, member) in value.members() {
+            // A bundle has each document under its URL, with all that those refer to.
+            if key.contains("://") && id(member).is_some_and(|id| id == key) {
+                bundled.insert(key);
+            } else {
+                waiting.push(member);
+            }
+        }
     }
     let defined = Vec::from_iter(id(json.root()));
+    if !bundled.is_empty() {
+        needed.retain(|name| !bundled.contains(&*uri::resolve(defined.first().map_or("", String::as_str), name)));
+    }
     Ok(Links { needed: needed.into_iter().filter(|name| !defined.contains(name)).collect(), defined })
 }
 

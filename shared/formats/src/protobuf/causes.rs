@@ -2,12 +2,13 @@
 //! outlines of the file and of the imports that have changed.
 
 use super::difference_kind::ProtobufDifferenceKind as Kind;
-use super::{outline, parse};
+use super::outline;
+use super::shared_file::SharedFile;
 use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, UNKNOWN_SYMBOL, brief};
 use crate::difference::AnyDifferenceKind;
 use crate::outline::{Declaration, Outline, TypeOutline};
-use crate::{Difference, MAX_DIFFERENCES, NamedText};
-use std::collections::{BTreeMap, HashMap};
+use crate::{Difference, MAX_DIFFERENCES};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// The numbers that Protobuf keeps for itself.
 const OF_LIBRARY: std::ops::RangeInclusive<i32> = 19_000..=19_999;
@@ -20,43 +21,106 @@ struct Defined<'a> {
     numbered: BTreeMap<i32, &'a Declaration>,
 }
 
-type Files<'a> = Vec<(Option<&'a str>, Outline)>;
+/// A file, and then the imports that have changed, by their paths.
+pub(super) type Files<'a> = Vec<(Option<&'a str>, &'a SharedFile)>;
 /// By the name without the package.
 type Types<'a> = BTreeMap<&'a str, Vec<Defined<'a>>>;
 
-fn files<'a>(own: Outline, references: &'a [NamedText], others: &[NamedText]) -> Files<'a> {
-    let changed = references.iter().filter(|one| !others.contains(one));
-    let read = changed.filter_map(|one| Some((Some(&*one.name), outline::of(&parse::read(&one.text).ok()?))));
-    std::iter::once((None, own)).chain(read).collect()
+/// What is known about files, by their addresses.
+#[derive(Debug, Default)]
+pub(super) struct LossMemo {
+    outlines: HashMap<usize, Outline>,
+    /// For a new and an old file: the names of the types that have a loss, or that only the old file has.
+    suspects: HashMap<(Option<usize>, usize, Direction), Vec<String>>,
 }
 
-fn types<'a>(files: &'a Files<'_>) -> Types<'a> {
+impl LossMemo {
+    fn versions<'a>(
+        &'a self,
+        (new, old): (&Files<'a>, &Files<'a>),
+        direction: Direction,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Versions<'a> {
+        let [new, old] = [new, old]
+            .map(|files| types(files.iter().map(|(name, file)| (*name, &self.outlines[&file.address()])), is_wanted));
+        Versions { new, old, direction }
+    }
+
+    fn read(&mut self, (new, old): (&Files<'_>, &Files<'_>)) {
+        for (_, file) in new.iter().chain(old) {
+            self.outlines.entry(file.address()).or_insert_with(|| outline::of(file));
+        }
+    }
+
+    fn suspects_in(&mut self, new: Option<&SharedFile>, old: &SharedFile, direction: Direction) -> &[String] {
+        let key = (new.map(SharedFile::address), old.address(), direction);
+        if key.0 == Some(key.1) {
+            return &[];
+        }
+        if !self.suspects.contains_key(&key) {
+            let files = (&Vec::from_iter(new.map(|file| (None, file))), &vec![(None, old)]);
+            self.read(files);
+            let versions = self.versions(files, direction, &|_| true);
+            let is_suspect = |name: &&&str| versions.pairs(name).first().is_none_or(|pair| !pair.losses().is_empty());
+            let names = versions.old.keys().filter(is_suspect).map(ToString::to_string).collect();
+            self.suspects.insert(key, names);
+        }
+        &self.suspects[&key]
+    }
+}
+
+fn types<'a>(
+    files: impl Iterator<Item = (Option<&'a str>, &'a Outline)>,
+    is_wanted: &dyn Fn(&str) -> bool,
+) -> Types<'a> {
     let mut all = Types::new();
     for (reference, file) in files {
-        for outline in file.types.iter().filter(|one| matches!(&*one.head.kind, "message" | "enum" | "group")) {
+        for outline in file
+            .types
+            .iter()
+            .filter(|one| matches!(&*one.head.kind, "message" | "enum" | "group") && is_wanted(&one.head.name))
+        {
             let name = &outline.head.name;
             let full_name = file.namespace.as_ref().map_or_else(|| name.clone(), |package| format!("{package}.{name}"));
             let numbered = outline.fields.iter().rev().filter_map(|field| Some((field.number?, field))).collect();
-            all.entry(name).or_default().push(Defined { reference: *reference, full_name, outline, numbered });
+            all.entry(name).or_default().push(Defined { reference, full_name, outline, numbered });
         }
     }
     all
 }
 
-pub(crate) fn of(
-    new: (Outline, &[NamedText]),
-    old: (Outline, &[NamedText]),
+fn dotted_path(difference: &Difference) -> String {
+    difference.path.trim_start_matches("#/").replace('/', ".")
+}
+
+pub(super) fn of(
+    (new, old): (&Files<'_>, &Files<'_>),
     direction: Direction,
     differences: &[Difference],
+    memo: &mut LossMemo,
 ) -> Vec<Cause> {
-    let (new_files, old_files) = (files(new.0, new.1, old.1), files(old.0, old.1, new.1));
-    let versions = Versions { new: types(&new_files), old: types(&old_files), direction };
+    let partners: HashMap<_, _> = new.iter().copied().collect();
+    let mut wanted = HashSet::new();
+    for (name, file) in old {
+        wanted.extend(memo.suspects_in(partners.get(name).copied(), file, direction).iter().cloned());
+    }
+    for path in differences.iter().map(dotted_path) {
+        // It may end with a oneof and a number.
+        wanted.extend(path.rmatch_indices('.').take(2).map(|(dot, _)| path[..dot].to_owned()));
+        wanted.insert(path);
+    }
+    if wanted.is_empty() {
+        return Vec::new();
+    }
+    memo.read((new, old));
+    let versions = memo.versions((new, old), direction, &|name| wanted.contains(name));
+    let [new_file, old_file] = [new, old].map(|files| &memo.outlines[&files[0].1.address()]);
     let explained = |difference: &Difference| {
         let plain = Cause::plain(difference, direction);
         let AnyDifferenceKind::Protobuf(kind) = difference.kind.0 else { return Some(plain) };
-        let path = difference.path.trim_start_matches("#/").replace('/', ".");
+        let path = dotted_path(difference);
         let cause = match kind {
-            Kind::PackageChanged => Some(package_change(&new_files[0].1, &old_files[0].1, direction)),
+            Kind::PackageChanged => Some(package_change(new_file, old_file, direction)),
             Kind::MessageRemoved => versions.missing_message(&path),
             // Where the field is as it was, the difference only repeats one within its type.
             Kind::FieldNamedTypeChanged => Some(versions.at_member(kind, &path)?),

@@ -11,10 +11,10 @@ use super::difference_kind::ProtobufDifferenceKind;
 use super::findings::{Findings, Report};
 use super::limits::MAX_DEPTH;
 use super::link::Linker;
+use super::message_place::MessagePlace;
 use super::model::{Enum, Field, File, Label, Message, Type};
 use super::names::{Origin, TypeInfo};
 use super::oneofs::{self, FieldComparison, Rules};
-use super::scope::Scope;
 use super::type_kind::{Group, TypeKind};
 use crate::Difference;
 use crate::budget::{Budget, Exceeded};
@@ -66,9 +66,9 @@ enum TypeSource<'a> {
 ///
 /// # Errors
 /// [`Exceeded`] if the check exceeds a limit.
-pub(super) fn compare(
-    old: &Side<'_>,
-    new: &Side<'_>,
+pub(super) fn compare<'a>(
+    old: &Side<'a>,
+    new: &Side<'a>,
     rules: Rules,
     report: Report,
     budget: &mut Budget,
@@ -91,6 +91,25 @@ pub(super) fn compare(
     }
 }
 
+/// Compares a pair of messages, or else the files. Returns their own incompatibilities, and the pairs that their fields refer to.
+pub(super) fn compare_one<'a>(
+    sides: (&Side<'a>, &Side<'a>),
+    pair: Option<&MessagePair<'a>>,
+    rules: Rules,
+    budget: &mut Budget,
+) -> Result<(Vec<Difference>, VecDeque<MessagePair<'a>>), Exceeded> {
+    let mut comparison = Comparison::new(sides, rules, Report::Incompatible, MessageVisits::EachPair, *budget);
+    match pair {
+        Some(pair) => comparison.pair(pair),
+        None => comparison.files(),
+    }
+    *budget = comparison.budget;
+    match comparison.gave_up {
+        Some(GaveUp::Exceeded(what)) => Err(what),
+        _ => Ok((comparison.findings.into_differences(), comparison.queue)),
+    }
+}
+
 /// Why a comparison ended early.
 #[derive(Clone, Copy)]
 enum GaveUp {
@@ -110,10 +129,10 @@ enum MessageVisits {
 }
 
 /// A pair of messages that a field refers to, and their name without the package.
-struct MessagePair<'a> {
-    old: TypeInfo<'a>,
-    new: TypeInfo<'a>,
-    local_name: String,
+pub(super) struct MessagePair<'a> {
+    pub(super) old: TypeInfo<'a>,
+    pub(super) new: TypeInfo<'a>,
+    pub(super) local_name: String,
 }
 
 struct Comparison<'c, 'a> {
@@ -137,38 +156,6 @@ struct Comparison<'c, 'a> {
     budget: Budget,
     pairs: HashSet<(*const Type, *const Type)>,
     queue: VecDeque<MessagePair<'a>>,
-}
-
-/// The messages around the place that is being compared.
-struct MessagePlace {
-    /// The names of the messages, the same in both schemas.
-    path: Vec<String>,
-    old_scope: Scope,
-    new_scope: Scope,
-}
-
-impl MessagePlace {
-    fn new(old_package: &str, new_package: &str, local_name: &str) -> Self {
-        let mut place = Self {
-            path: Vec::new(),
-            old_scope: Scope::of_package(old_package),
-            new_scope: Scope::of_package(new_package),
-        };
-        local_name.split('.').filter(|name| !name.is_empty()).for_each(|name| place.enter(name));
-        place
-    }
-
-    fn enter(&mut self, name: &str) {
-        self.path.push(name.to_owned());
-        self.old_scope.enter(name);
-        self.new_scope.enter(name);
-    }
-
-    fn leave(&mut self) {
-        self.path.pop();
-        self.old_scope.leave();
-        self.new_scope.leave();
-    }
 }
 
 impl<'c, 'a> Comparison<'c, 'a> {

@@ -1,6 +1,7 @@
 //! The third stage: resolves written names in the file, its references and the built-in files.
 
-use std::collections::HashSet;
+use std::cell::OnceCell;
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::built_in;
 use super::model::File;
@@ -10,22 +11,57 @@ use super::scope::Scope;
 /// Resolves names for one schema.
 #[derive(Debug)]
 pub(super) struct Linker<'a> {
-    own: Names<'a>,
+    packages: HashMap<&'a str, Package<'a>>,
+    /// The lengths of their names, at which a full name may be split.
+    lengths: BTreeSet<usize>,
     /// The built-in files that a reference of the same name replaces.
     replaced: HashSet<usize>,
+}
+
+/// The files of one package. Their names are collected at the first need, since a file uses few of the packages that it reaches.
+#[derive(Debug, Default)]
+struct Package<'a> {
+    files: Vec<(&'a File, Origin)>,
+    names: OnceCell<Names<'a>>,
+}
+
+impl<'a> Package<'a> {
+    fn names(&self) -> &Names<'a> {
+        self.names.get_or_init(|| {
+            let mut names = Names::default();
+            for &(file, origin) in &self.files {
+                names.add(file, origin);
+            }
+            names
+        })
+    }
+}
+
+/// Of two files that define one name, the later one wins.
+fn rank(origin: Origin) -> usize {
+    if let Origin::Reference(index) = origin { index } else { usize::MAX }
 }
 
 impl<'a> Linker<'a> {
     /// Links `file` with the files it refers to.
     pub(super) fn new(file: &'a File, references: impl IntoIterator<Item = (&'a str, &'a File)>) -> Self {
-        let mut own = Names::default();
+        let mut packages = HashMap::<_, Package<'a>>::new();
+        let mut add = |file: &'a File, origin| {
+            packages.entry(file.package.as_deref().unwrap_or_default()).or_default().files.push((file, origin));
+        };
         let mut replaced = HashSet::new();
         for (index, (name, reference)) in references.into_iter().enumerate() {
-            own.add(reference, Origin::Reference(index));
+            add(reference, Origin::Reference(index));
             replaced.extend(built_in::index_of(name));
         }
-        own.add(file, Origin::Local);
-        Self { own, replaced }
+        add(file, Origin::Local);
+        Self { lengths: packages.keys().map(|name| name.len()).collect(), packages, replaced }
+    }
+
+    /// The names of each package that a full name may be in.
+    fn around(&self, full_name: &str) -> impl Iterator<Item = &Names<'a>> {
+        let ends = self.lengths.range(..full_name.len()).filter(|&&end| end == 0 || full_name.as_bytes()[end] == b'.');
+        ends.filter_map(|&end| self.packages.get(&full_name[..end])).map(Package::names)
     }
 
     /// The type of a full name without a leading dot.
@@ -34,12 +70,17 @@ impl<'a> Linker<'a> {
             let info = built_in::names().types.get(full_name)?;
             self.is_visible(info.origin).then_some(*info)
         };
-        self.own.types.get(full_name).copied().or_else(known)
+        self.around(full_name)
+            .filter_map(|names| names.types.get(full_name))
+            .max_by_key(|info| rank(info.origin))
+            .copied()
+            .or_else(known)
     }
 
     /// The extension of a full name without a leading dot.
     pub(super) fn extension_of(&self, full_name: &str) -> Option<ExtensionInfo<'a>> {
-        self.own.extensions.get(full_name).or_else(|| built_in::names().extensions.get(full_name)).copied()
+        let own = self.around(full_name).filter_map(|names| names.extensions.get(full_name));
+        own.max_by_key(|info| rank(info.origin)).or_else(|| built_in::names().extensions.get(full_name)).copied()
     }
 
     fn is_visible(&self, origin: Origin) -> bool {

@@ -197,6 +197,14 @@ pub(super) struct Message {
 }
 
 impl Message {
+    /// Its fields, with those of its oneofs and groups.
+    pub(super) fn fields_mut(&mut self) -> impl Iterator<Item = &mut Field> {
+        let in_oneofs = self.oneofs.items.iter_mut().flat_map(|oneof| {
+            oneof.fields.iter_mut().chain(oneof.groups.iter_mut().flat_map(|group| &mut group.fields))
+        });
+        self.fields.iter_mut().chain(in_oneofs).chain(self.groups.iter_mut().flat_map(|group| &mut group.fields))
+    }
+
     /// Its fields, and those in its oneofs, groups and `extend` blocks.
     fn own_fields(&self) -> impl Iterator<Item = &Field> {
         let in_oneofs = self

@@ -56,6 +56,7 @@ impl<'a> TypeInfo<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ExtensionInfo<'a> {
     pub(super) field: &'a Field,
+    pub(super) origin: Origin,
 }
 
 impl ExtensionInfo<'_> {
@@ -101,7 +102,7 @@ impl<'a> Collector<'_, 'a> {
     fn extends(&mut self, extends: &'a [Extend]) {
         for field in extends.iter().flat_map(|extend| &extend.fields) {
             let before = self.enter(&field.name);
-            self.names.extensions.insert(self.full_name.clone(), ExtensionInfo { field });
+            self.names.extensions.insert(self.full_name.clone(), ExtensionInfo { field, origin: self.origin });
             self.full_name.truncate(before);
         }
     }

@@ -49,7 +49,7 @@ struct Normalizer<'l, 'a> {
     mentions_entry: Cell<bool>,
 }
 
-impl Normalizer<'_, '_> {
+impl<'a> Normalizer<'_, 'a> {
     fn file(&mut self, file: &File) -> Result<File, SchemaError> {
         Ok(File {
             syntax: file.syntax.filter(|syntax| *syntax != Syntax::Proto2),
@@ -64,7 +64,7 @@ impl Normalizer<'_, '_> {
         })
     }
 
-    fn options(&self) -> Options<'_, '_> {
+    fn options(&self) -> Options<'_, 'a> {
         Options { linker: self.linker, scope: &self.scope }
     }
 

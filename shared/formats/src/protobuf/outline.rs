@@ -32,12 +32,15 @@ pub(super) fn of(file: &File) -> Outline {
 }
 
 pub(crate) fn links(text: &str) -> Result<Links, SchemaError> {
-    let file = parse::read(text)?;
-    let paths = file.imports.into_iter().chain(file.public_imports).chain(file.option_imports);
+    Ok(links_of(&parse::read(text)?))
+}
+
+pub(super) fn links_of(file: &File) -> Links {
+    let paths = file.imports.iter().chain(&file.public_imports).chain(&file.option_imports);
     // The features of programming languages come with the compiler, and define no type that a message uses.
     let is_of_compiler = |path: &str| path.starts_with("google/protobuf/") && path.ends_with("_features.proto");
     let needed = paths.filter(|path| built_in::index_of(path).is_none() && !is_of_compiler(path));
-    Ok(Links { defined: Vec::new(), needed: needed.collect() })
+    Links { defined: Vec::new(), needed: needed.cloned().collect() }
 }
 
 /// Returns the message, its groups and its `extend` blocks.

@@ -1,8 +1,14 @@
 //! A parsed Protobuf schema and its operations.
 
 use std::collections::{HashMap, HashSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
+use super::pool::FilePool;
+use super::remembered::Remembered;
+use super::shared_file::{Import, ProtobufFile, SharedFile, read};
+use super::{causes, spelling, stand_alone};
+use crate::cause::{Cause, Direction};
+use crate::likeness::Likeness;
 use base64::Engine as _;
 use registrar_model::Reference;
 
@@ -13,8 +19,8 @@ use super::link::Linker;
 use super::model::{File, Syntax, Type};
 use super::oneofs::Rules;
 use super::{
-    built_in, check, compat, editions, from_descriptor, groups, normalize, parse, size, tags, text, to_descriptor,
-    type_name, without_extensions,
+    built_in, check, compat, editions, groups, normalize, size, tags, text, to_descriptor, type_name,
+    without_extensions,
 };
 use crate::budget::{Budget, Exceeded};
 use crate::outline::Outline;
@@ -33,30 +39,123 @@ pub struct ProtobufSchema {
 
 #[derive(Debug)]
 struct Inner {
-    file: File,
+    file: Arc<SharedFile>,
     text: String,
     references: Arc<[Import]>,
+    /// The pool that has all its files, and their numbers in it.
+    pool: Option<FilePool>,
+    identities: OnceLock<Option<Vec<usize>>>,
 }
 
-/// A referenced file.
-#[derive(Debug)]
-struct Import {
-    name: String,
-    file: File,
+impl Inner {
+    fn new(file: Arc<SharedFile>, text: String, references: Arc<[Import]>) -> Self {
+        Self { file, text, references, pool: None, identities: OnceLock::new() }
+    }
+}
+
+fn import(name: &str, file: Result<Arc<SharedFile>, SchemaError>) -> Result<Import, SchemaError> {
+    let file = file.map_err(|error| SchemaError::new(format!("{error}, in the reference {name}")))?;
+    Ok(Import { name: name.to_owned(), file })
 }
 
 impl ProtobufSchema {
     /// Reads `text`; the names of the references are import paths.
     pub(crate) fn parse(text: &str, references: &[NamedText]) -> Result<Self, SchemaError> {
         let file = read(text)?;
-        let references = references
-            .iter()
-            .map(|reference| match read(&reference.text) {
-                Ok(file) => Ok(Import { name: reference.name.clone(), file }),
-                Err(error) => Err(SchemaError::new(format!("{error}, in the reference {}", reference.name))),
-            })
-            .collect::<Result<_, _>>()?;
-        Self::of_file(file, references)
+        let references = references.iter().map(|one| import(&one.name, read(&one.text).map(SharedFile::new)));
+        Self::of_file(SharedFile::new(file), references.collect::<Result<_, _>>()?, None)
+    }
+
+    /// Links files that `pool` has read; the imports come with their paths, dependencies first. Comparisons of schemas of one pool share
+    /// their work, and list a difference once however many fields lead to it.
+    pub fn pooled<'a>(
+        pool: &FilePool,
+        file: ProtobufFile,
+        imports: impl IntoIterator<Item = (&'a str, Result<ProtobufFile, SchemaError>)>,
+    ) -> Result<Self, SchemaError> {
+        let references = imports.into_iter().map(|(name, file)| import(name, file.map(|file| file.0)));
+        Self::of_file(file.0, references.collect::<Result<_, _>>()?, Some(pool.clone()))
+    }
+
+    /// Parses another text with the same references.
+    pub fn with_text(&self, text: &str) -> Result<Self, SchemaError> {
+        let file = match &self.inner.pool {
+            Some(pool) => pool.read(text)?.0,
+            None => SharedFile::new(read(text)?),
+        };
+        Self::of_file(file, Arc::clone(&self.inner.references), self.inner.pool.clone())
+    }
+
+    /// The bytes of all full names in its references, as a measure of their size.
+    pub fn imported_bytes(&self) -> usize {
+        self.inner.references.iter().map(|import| import.file.name_bytes()).sum()
+    }
+
+    /// The messages and enums of the file alone, with a scalar in place of each imported type. It shows the faults of the file itself.
+    #[must_use]
+    pub fn stand_alone(&self) -> Self {
+        let file = SharedFile::new(stand_alone::of(&self.inner.file, &self.linker()));
+        Self { inner: Arc::new(Inner::new(file, String::new(), [].into())), targets: Arc::default() }
+    }
+
+    /// Returns a function that lists the constants of an enum by its full name, as `A=0 B=1`.
+    pub(crate) fn constants(&self) -> impl Fn(&str) -> Option<String> {
+        let linker = self.linker();
+        move |name| {
+            let constants = &linker.type_of(name)?.definition.as_enum()?.constants;
+            Some(constants.iter().map(|one| format!("{}={}", one.name, one.number)).collect::<Vec<_>>().join(" "))
+        }
+    }
+
+    /// Compares a client's schema with a file, and each import with that of the file. Built-in files differ by the client's release.
+    pub(crate) fn likeness(&self, file: &Self) -> Likeness {
+        let linkers = (&self.linker(), &file.linker());
+        let mut least = spelling::likeness((&self.inner.file, &file.inner.file), linkers);
+        for import in file.inner.references.iter().filter(|import| built_in::index_of(&import.name).is_none()) {
+            if least == Likeness::Different {
+                break;
+            }
+            least = least.min(
+                self.import(&import.name)
+                    .map_or(Likeness::Different, |sent| spelling::likeness((sent, &import.file), linkers)),
+            );
+        }
+        least
+    }
+
+    fn pool_with(&self, other: &Self) -> Option<&FilePool> {
+        self.inner.pool.as_ref().filter(|pool| other.inner.pool.as_ref().is_some_and(|theirs| pool.is(theirs)))
+    }
+
+    fn identities(&self) -> Option<&[usize]> {
+        let Inner { file, references, pool, identities, .. } = &*self.inner;
+        identities.get_or_init(|| pool.as_ref()?.identities(file, references)).as_deref()
+    }
+
+    /// Returns the file and those imports that `other` lacks. Without a common pool, only the texts of the references tell which.
+    fn changed_files(&self, other: &Self, (texts, others): (&[NamedText], &[NamedText])) -> causes::Files<'_> {
+        let theirs: HashSet<_> = other.inner.references.iter().map(|import| import.file.address()).collect();
+        let is_changed = |import: &&Import| match self.pool_with(other) {
+            Some(_) => !theirs.contains(&import.file.address()),
+            None => texts.iter().any(|one| one.name == import.name && !others.contains(one)),
+        };
+        let changed =
+            self.inner.references.iter().filter(is_changed).map(|import| (Some(&*import.name), &*import.file));
+        std::iter::once((None, &*self.inner.file)).chain(changed).collect()
+    }
+
+    pub(crate) fn causes(
+        &self,
+        old: &Self,
+        texts: (&[NamedText], &[NamedText]),
+        direction: Direction,
+        differences: &[Difference],
+    ) -> Vec<Cause> {
+        let files = (&self.changed_files(old, texts), &old.changed_files(self, (texts.1, texts.0)));
+        match self.pool_with(old) {
+            Some(pool) => causes::of(files, direction, differences, &mut pool.lock().losses),
+            None => causes::of(files, direction, differences, &mut causes::LossMemo::default()),
+        }
     }
 
     /// The names of the fields of all messages at the top, without those in oneofs.
@@ -86,12 +185,12 @@ impl ProtobufSchema {
         self.reread(&tags::edit(&self.inner.file, edits)?)
     }
 
-    fn of_file(file: File, references: Arc<[Import]>) -> Result<Self, SchemaError> {
-        size::check(std::iter::once(&file).chain(references.iter().map(|import| &import.file)))?;
+    fn of_file(file: Arc<SharedFile>, references: Arc<[Import]>, pool: Option<FilePool>) -> Result<Self, SchemaError> {
+        size::check(file.name_bytes() + references.iter().map(|import| import.file.name_bytes()).sum::<usize>())?;
         file.fields().try_for_each(|field| type_name::read(&field.type_name).map(|_| ()))?;
         editions::check_features(&file)?;
         let text = text::print(&file)?;
-        Ok(Self { inner: Arc::new(Inner { file, text, references }), targets: Arc::default() })
+        Ok(Self { inner: Arc::new(Inner { pool, ..Inner::new(file, text, references) }), targets: Arc::default() })
     }
 
     pub(crate) fn is_proto2(&self) -> bool {
@@ -100,7 +199,7 @@ impl ProtobufSchema {
 
     /// The text with the zero first in each enum, as `protoc` demands since proto3. Normalizing sorts negative values before it.
     pub fn text_with_zeros_first(&self) -> Result<String, SchemaError> {
-        let mut file = self.inner.file.clone();
+        let mut file = File::clone(&self.inner.file);
         let mut waiting: Vec<_> = if self.is_proto2() { Vec::new() } else { file.types.iter_mut().collect() };
         while let Some(one) = waiting.pop() {
             match one {
@@ -132,7 +231,7 @@ impl ProtobufSchema {
     fn reread(&self, file: &File) -> Result<Self, SchemaError> {
         let text = text::print(file)?;
         let file = read(&text)?;
-        let inner = Arc::new(Inner { file, text, references: Arc::clone(&self.inner.references) });
+        let inner = Arc::new(Inner::new(SharedFile::new(file), text, Arc::clone(&self.inner.references)));
         Ok(Self { inner, targets: Arc::clone(&self.targets) })
     }
 
@@ -162,10 +261,17 @@ impl ProtobufSchema {
 
     /// The schema with a message and a delimited field for each group. It has no text.
     fn with_groups_expanded(&self) -> Self {
-        let Inner { file, references, .. } = &*self.inner;
-        let references =
-            references.iter().map(|import| Import { name: import.name.clone(), file: groups::expanded(&import.file) });
-        let inner = Inner { file: groups::expanded(file), text: String::new(), references: references.collect() };
+        self.with_each_file(groups::expanded)
+    }
+
+    fn with_each_file(&self, change: impl Fn(&File) -> File) -> Self {
+        let changed = |file: &File| SharedFile::new(change(file));
+        let references = self
+            .inner
+            .references
+            .iter()
+            .map(|import| Import { name: import.name.clone(), file: changed(&import.file) });
+        let inner = Inner::new(changed(&self.inner.file), String::new(), references.collect());
         Self { inner: Arc::new(inner), targets: Arc::clone(&self.targets) }
     }
 
@@ -176,17 +282,13 @@ impl ProtobufSchema {
             return self.clone();
         }
         let linker = self.linker();
-        let applied = |file| features::applied(file, &linker, purpose);
-        let references =
-            references.iter().map(|import| Import { name: import.name.clone(), file: applied(&import.file) });
-        let inner = Inner { file: applied(file), text: String::new(), references: references.collect() };
-        Self { inner: Arc::new(inner), targets: Arc::clone(&self.targets) }
+        self.with_each_file(|file| features::applied(file, &linker, purpose))
     }
 
     /// The file of an import path.
     fn import(&self, path: &str) -> Option<&File> {
         let reference = self.inner.references.iter().rev().find(|import| import.name == path);
-        reference.map(|import| &import.file).or_else(|| built_in::file(path))
+        reference.map(|import| &**import.file).or_else(|| built_in::file(path))
     }
 
     /// Checks that every type is known, that the stored text is read back as the same schema and, if `strict`, that
@@ -259,11 +361,19 @@ impl ProtobufSchema {
     ) -> Result<Vec<Difference>, Exceeded> {
         // Confluent does not compare groups. In an edition they become fields, which must stay delimited.
         let has_edition = [writer, self].iter().any(|schema| features::apply_to(&schema.inner.file));
-        let [writer, reader] = [writer, self].map(|schema| {
+        let [old, new] = [writer, self].map(|schema| {
             let applied = schema.with_features_applied(Purpose::Comparison);
             if has_edition { applied.with_groups_expanded() } else { applied }
         });
-        compat::compare(&writer.side(), &reader.side(), rules, report, budget)
+        let sides = (&old.side(), &new.side());
+        if report == Report::Incompatible
+            && let Some(pool) = self.pool_with(writer)
+            && let Some(identities) = writer.identities().zip(self.identities())
+        {
+            return Remembered { sides, identities: identities.into(), rules, has_edition }
+                .compare(&mut pool.lock().pairs, budget);
+        }
+        compat::compare(sides.0, sides.1, rules, report, budget)
     }
 
     fn side(&self) -> compat::Side<'_> {
@@ -275,16 +385,6 @@ impl ProtobufSchema {
 
     fn linker(&self) -> Linker<'_> {
         let Inner { file, references, .. } = &*self.inner;
-        Linker::new(file, references.iter().map(|import| (import.name.as_str(), &import.file)))
+        Linker::new(file, references.iter().map(|import| (import.name.as_str(), &**import.file)))
     }
-}
-
-/// Reads a file from its text or, if that fails, from the base64 of its descriptor.
-fn read(text: &str) -> Result<File, SchemaError> {
-    let error = match parse::read(text) {
-        Ok(file) => return Ok(file),
-        Err(error) => error,
-    };
-    // The error of the text is the better message.
-    from_descriptor::read(text).map_err(|_| error.prefixed("Could not parse Protobuf - "))
 }

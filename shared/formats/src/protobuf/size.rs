@@ -7,19 +7,18 @@ use crate::SchemaError;
 /// How many bytes the full names of everything in a schema and its references may have in all.
 pub const MAX_NAME_BYTES: usize = 16 << 20;
 
-/// Checks the full names of some files.
+/// Checks the sum of [`file`] over some files.
 ///
 /// # Errors
 /// If they have more than [`MAX_NAME_BYTES`] in all.
-pub(super) fn check<'a>(files: impl IntoIterator<Item = &'a File>) -> Result<(), SchemaError> {
-    let bytes: usize = files.into_iter().map(file).sum();
+pub(super) fn check(bytes: usize) -> Result<(), SchemaError> {
     if bytes > MAX_NAME_BYTES {
         return Err(SchemaError::new(format!("the full names are longer than {MAX_NAME_BYTES} bytes in all")));
     }
     Ok(())
 }
 
-fn file(file: &File) -> usize {
+pub(super) fn file(file: &File) -> usize {
     let around = file.package.as_deref().unwrap_or_default().len();
     let services: usize = file.services.iter().map(|one| service(around, one)).sum();
     options(around, &file.options) + types(around, &file.types) + extends(around, &file.extends.items) + services

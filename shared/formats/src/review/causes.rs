@@ -3,7 +3,7 @@
 use super::{links, pairing};
 use crate::avro::causes::{OldName, OldNames};
 use crate::cause::{Cause, Direction, UNKNOWN_SYMBOL};
-use crate::{Budget, Difference, NamedText, Schema, SchemaType, avro::AvroSchema, json, protobuf};
+use crate::{Budget, Difference, NamedText, Schema, SchemaType, avro::AvroSchema, json};
 use std::collections::HashSet;
 
 /// The steps that a server spends on the sentence about one refusal, with reading both schemas.
@@ -40,7 +40,7 @@ pub fn causes(
             json::causes::of((after.text(), new.1), (before.text(), old.1), direction, differences, budget)
         }
         (Schema::Protobuf(after), Schema::Protobuf(before)) => {
-            protobuf::causes::of((after.outline(), new.1), (before.outline(), old.1), direction, differences)
+            after.causes(before, (new.1, old.1), direction, differences)
         }
         _ => Vec::new(),
     };

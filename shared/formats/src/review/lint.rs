@@ -84,6 +84,10 @@ fn reused_name(path: String, old: &Declaration, new: &Declaration, interrupted: 
     let message = match old.number {
         _ if old.name != new.name => return None,
         Some(number) if old.number != new.number => format!("the name had number {number}; take a new name"),
+        // An early version of a Protobuf file is read without its imports, so its names are as they were written.
+        Some(_) if old.kind == new.kind || super::wire_lint::is_same_type(&old.kind, &new.kind, |_, _| false) => {
+            return None;
+        }
         _ if old.kind != new.kind && interrupted.contains(&path) => {
             format!("a removed field of this name had the type {}; take a new name", old.kind)
         }

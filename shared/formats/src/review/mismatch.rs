@@ -1,11 +1,11 @@
 //! Why a lookup does not find a version, and what cures that.
 
+use super::spelling::{JAVA_STRING, is_of_java};
 use super::{Change, first_changes, outline};
 use crate::cause::brief;
 use crate::{Schema, SchemaType};
 use registrar_model::Reference;
 
-const JAVA_STRING: &str = "avro.java.string";
 const CHANGE_BYTES: usize = 1 << 20;
 const NAMED_CHANGES: usize = 3;
 const REGISTER: &str = "register the producer's schema";
@@ -115,13 +115,6 @@ fn by_changes(changes: &[Change], count: usize, setting: &str) -> Mismatch {
         }
     };
     Mismatch { distance: 2, text }
-}
-
-/// Java's code generator adds the property to each string and map.
-fn is_of_java(change: &Change) -> bool {
-    let property = format!("{JAVA_STRING}=\"String\"");
-    let bare = |kind: &String| kind.replace(&format!("({property})"), "").replace(&format!("{property}, "), "");
-    change.old.as_ref().map(bare) == change.new.as_ref().map(bare)
 }
 
 fn clause(Change { path, aspect, old, new }: &Change) -> String {

@@ -14,6 +14,7 @@
 mod causes;
 mod changes;
 mod field_tree;
+mod file_paths;
 mod ineffective;
 mod inspect;
 mod lint;
@@ -22,6 +23,7 @@ mod mismatch;
 mod normal_form;
 mod pairing;
 mod remedy;
+mod spelling;
 
 mod wire_lint;
 
@@ -37,4 +39,7 @@ pub use lint_rule::{Lint, LintRule};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
 
+pub use crate::likeness::Likeness;
+pub use file_paths::{PlacedDocument, document_paths, path_of_url, relative_to};
 pub use remedy::remedy;
+pub use spelling::{JAVA_STRING, is_of_java, likeness};

@@ -1,5 +1,6 @@
 //! A Protobuf file beside its normalized form, which a registry stores.
 
+use super::wire_lint::CONSTANTS;
 use super::{Outline, outline, pairing};
 use crate::outline::Declaration;
 use crate::{Schema, SchemaError};
@@ -17,10 +18,12 @@ pub fn comparable(old: &Schema, new: &Schema) -> [Schema; 2] {
     }
 }
 
-/// As [`outline`], with the full names of the types of Protobuf's fields and calls.
+/// As [`outline`], with the full names of the types of Protobuf's fields and calls, and with the constants of each field's enum.
 pub fn resolved_outline(schema: &Schema) -> Result<Outline, SchemaError> {
     let mut written = outline(schema)?;
-    let Some(normal) = normalized(schema).as_ref().map(outline).transpose()? else { return Ok(written) };
+    let Schema::Protobuf(file) = schema else { return Ok(written) };
+    let Ok(normal) = file.normalized().map(|normal| normal.outline()) else { return Ok(written) };
+    let constants_of = file.constants();
     let fields = normal
         .types
         .iter()
@@ -30,6 +33,8 @@ pub fn resolved_outline(schema: &Schema) -> Result<Outline, SchemaError> {
         for field in &mut one.fields {
             if let Some(kind) = kinds.get(&(one.head.name.clone(), field.name.clone())) {
                 field.kind.clone_from(kind);
+                let constants = kind.trim_end_matches('>').split_once('.').and_then(|(_, name)| constants_of(name));
+                field.attributes.extend(constants.map(|all| (CONSTANTS.to_owned(), all)));
             }
         }
     }

@@ -7,6 +7,8 @@ use super::lint_rule::{Lint, LintRule};
 use super::pairing;
 use crate::outline::{Declaration, Outline, TypeOutline};
 
+/// The attribute of a field that lists the constants of its enum.
+pub(super) const CONSTANTS: &str = "constants";
 /// The scalars that share an encoding.
 const INTERCHANGEABLE: [&[&str]; 4] = [
     &["int32", "uint32", "int64", "uint64", "bool"],
@@ -46,18 +48,30 @@ fn split(field: &Declaration) -> (&str, &str) {
     }
 }
 
-/// Compares the names in two types one by one. A name without a dot in front may be the end of the other.
 fn is_read_as(old: &str, new: &str) -> bool {
+    is_same_type(old, new, |old, new| {
+        (old, new) == ("string", "bytes")
+            || INTERCHANGEABLE.iter().any(|group| group.contains(&old) && group.contains(&new))
+    })
+}
+
+/// Compares the names in two types one by one. A name without a dot in front may be the end of the other.
+pub(super) fn is_same_type(old: &str, new: &str, also: fn(&str, &str) -> bool) -> bool {
     let [old, new] = [old, new].map(|kind| kind.split([' ', ',', '<', '>', '(', ')']).collect::<Vec<_>>());
     let shortens = |short: &str, long: &str| long.strip_suffix(short).is_some_and(|rest| rest.ends_with('.'));
-    let agree = |(&old, &new): (&&str, &&str)| {
-        old == new
-            || shortens(old, new)
-            || shortens(new, old)
-            || (old, new) == ("string", "bytes")
-            || INTERCHANGEABLE.iter().any(|group| group.contains(&old) && group.contains(&new))
-    };
+    let agree = |(&old, &new): (&&str, &&str)| old == new || shortens(old, new) || shortens(new, old) || also(old, new);
     old.len() == new.len() && old.iter().zip(&new).all(agree)
+}
+
+/// Records have only the numbers of an enum, so it may move if it keeps its own name and all its constants.
+fn has_moved_enum(old: &Declaration, new: &Declaration) -> bool {
+    let Some((before, after)) = attribute(old, CONSTANTS).zip(attribute(new, CONSTANTS)) else { return false };
+    let kept: BTreeSet<_> = after.split(' ').collect();
+    let [old, new] = [old, new].map(|field| split(field).1);
+    // In a map, the type of the keys stands before the first dot.
+    let has_same_ends =
+        old.split('.').next() == new.split('.').next() && old.rsplit('.').next() == new.rsplit('.').next();
+    has_same_ends && before.split(' ').all(|constant| kept.contains(constant))
 }
 
 fn fields(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
@@ -79,7 +93,7 @@ fn fields(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
                 format!("it was {old_cardinality}, and is {cardinality}; add a new field instead"),
             );
         }
-        if !is_read_as(old_kind, kind) {
+        if !is_read_as(old_kind, kind) && !has_moved_enum(earlier, field) {
             report(LintRule::TypeChanged, format!("its type was {old_kind}; add a new field instead"));
         }
         for (rule, name) in [(LintRule::DefaultChanged, "default"), (LintRule::OneofChanged, "oneof")] {

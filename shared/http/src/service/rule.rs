@@ -18,6 +18,8 @@ pub(crate) enum Rule {
     Context(Action),
     /// An action on the subject in the path. `permanent` and `force` need a further one.
     Subject(Action),
+    /// The registration in the subject of the path. A caller that may only read it passes, and the handler writes nothing for it.
+    Registration,
     /// An action on the scope of a setting.
     Scope(Action),
     /// Only the credentials. The path names no resource, so the operation judges each one that it finds.
@@ -28,6 +30,7 @@ impl Rule {
     pub(crate) fn action(self) -> Option<Action> {
         match self {
             Self::Public => None,
+            Self::Registration => Some(Action::RegisterSchema),
             Self::Registry(action)
             | Self::Context(action)
             | Self::Subject(action)
@@ -47,6 +50,8 @@ impl Rule {
         let registry = call.registry();
         Ok(match self {
             Self::Public | Self::EachFound(_) => Ok(()),
+            Self::Registration if registry.only_reads(&call.subject()) => Ok(()),
+            Self::Registration => return Self::Subject(Action::RegisterSchema).check(call),
             Self::Registry(action) => registry.demand(action, Resource::Registry),
             Self::Context(action) => {
                 registry.demand(action, Resource::Context(Subject::parse(call.param("context")).context()))

@@ -1,39 +1,33 @@
 //! The lines that a text does not share with another.
 
-/// With more pairs of lines between the common start and end, all of those lines count as changed.
-const MAX_PAIRS: usize = 500_000;
+use similar::{Algorithm, DiffOp, capture_diff_slices_deadline};
+use std::collections::HashSet;
+use std::time::{Duration, Instant};
 
-/// Returns for each line of `text` whether it is outside the longest sequence that `other` has too. A comma at the end is no change.
+/// Only a large text whose lines are shuffled takes so long. More of its lines then count as moved than would have to.
+const LONGEST_SEARCH: Duration = Duration::from_secs(1);
+
+/// Returns for each line of `text` whether it is outside the sequence that `other` has too. A comma at the end is no change.
 pub(super) fn of(text: &str, other: &str) -> Vec<bool> {
     let [own, other] =
         [text, other].map(|text| text.lines().map(|line| line.trim_end_matches(',')).collect::<Vec<_>>());
-    let start = own.iter().zip(&other).take_while(|(one, two)| one == two).count();
-    let end = own[start..].iter().rev().zip(other[start..].iter().rev()).take_while(|(one, two)| one == two).count();
-    let mut changed = vec![false; own.len()];
-    let [own, other] = [&own, &other].map(|lines| &lines[start..lines.len() - end]);
-    changed[start..start + own.len()].fill(true);
-    if own.len() * other.len() > MAX_PAIRS {
-        return changed;
-    }
-    let mut common = vec![vec![0_u16; other.len() + 1]; own.len() + 1];
-    for (row, one) in own.iter().enumerate() {
-        for (column, two) in other.iter().enumerate() {
-            common[row + 1][column + 1] =
-                if one == two { common[row][column] + 1 } else { common[row][column + 1].max(common[row + 1][column]) };
-        }
-    }
-    let (mut row, mut column) = (own.len(), other.len());
-    while row > 0 && column > 0 {
-        if own[row - 1] == other[column - 1] {
-            (row, column) = (row - 1, column - 1);
-            changed[start + row] = false;
-        } else if common[row - 1][column] == common[row][column] {
-            row -= 1;
-        } else {
-            column -= 1;
+    // The search grows with the square of the differences, so it gets only the lines that both texts have.
+    let (places, shared) = also_in(&own, &other);
+    let (_, others) = also_in(&other, &own);
+    let mut changed = vec![true; own.len()];
+    for step in
+        capture_diff_slices_deadline(Algorithm::Patience, &shared, &others, Some(Instant::now() + LONGEST_SEARCH))
+    {
+        if let DiffOp::Equal { old_index, len, .. } = step {
+            places[old_index..old_index + len].iter().for_each(|&place| changed[place] = false);
         }
     }
     changed
+}
+
+fn also_in<'a>(lines: &[&'a str], others: &[&str]) -> (Vec<usize>, Vec<&'a str>) {
+    let others: HashSet<_> = others.iter().collect();
+    lines.iter().copied().enumerate().filter(|(_, line)| others.contains(line)).unzip()
 }
 
 #[cfg(test)]

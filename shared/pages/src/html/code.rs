@@ -85,33 +85,62 @@ pub(crate) fn long(page: &Page<'_>, label: &str, text: &str) -> Markup {
 
 /// With colours if there is room for them.
 fn fitting(page: &Page<'_>, label: &str, text: &str) -> Markup {
-    fitting_as(page, label, text, || coloured(text))
-}
-
-/// As [`schema`], with a mark on the lines that `other` lacks.
-pub(crate) fn compared(page: &Page<'_>, content: &Content, other: &Content) -> Markup {
-    if other.schema.len() > MAX_COLOURED_BYTES {
-        return schema(page, content);
+    if text.len() <= MAX_COLOURED_BYTES
+        && let Some(whole) = if_it_fits(page, block(label, &coloured(text)))
+    {
+        return whole;
     }
-    let text = pretty(content);
-    fitting_as(page, "Schema", &text, || {
-        html! {
-            @for (line, is_changed) in text.split_inclusive('\n').zip(changed_lines::of(&text, &pretty(other))) {
-                @if is_changed {
-                    mark { (coloured(line)) }
-                } @else { (coloured(line)) }
-            }
-        }
-    })
+    long(page, label, text)
 }
 
-fn fitting_as(page: &Page<'_>, label: &str, text: &str, code: impl FnOnce() -> Markup) -> Markup {
-    let coloured = (text.len() <= MAX_COLOURED_BYTES).then(|| block(label, &code()));
-    let fits = |markup: &Markup| {
-        let bytes = room::of_markup(&markup.0);
-        bytes <= page.room.left() / 2 && page.room.take(bytes)
+/// As [`schema`], with a mark on the lines that `other` lacks. A long text loses its colours, and then the lines far from a change.
+pub(crate) fn compared(page: &Page<'_>, content: &Content, other: &Content) -> Markup {
+    let text = pretty(content);
+    let lines: Vec<_> = text.split_inclusive('\n').zip(changed_lines::of(&text, &pretty(other))).collect();
+    let plainly: fn(&str) -> Markup = |line| html! { (line) };
+    for (longest, show) in [(MAX_COLOURED_BYTES, coloured as fn(&str) -> Markup), (page.room.left() / 2, plainly)] {
+        if text.len() <= longest
+            && let Some(whole) = if_it_fits(page, block("Schema", &marked(&lines, show)))
+        {
+            return whole;
+        }
+    }
+    let excerpt = html! {
+        p.notice { "This page shows only the lines near a change, as far as they fit. Use the API for the full text." }
+        div.code { pre { code { (marked(&near_changes(&lines, page.room.left() / 8), plainly)) } } }
     };
-    coloured.filter(fits).unwrap_or_else(|| long(page, label, text))
+    if_it_fits(page, excerpt).unwrap_or_else(|| long(page, "Schema", &text))
+}
+
+fn marked(lines: &[(&str, bool)], show: fn(&str) -> Markup) -> Markup {
+    html! {
+        @for (line, is_changed) in lines {
+            @if *is_changed { mark { (show(line)) } } @else { (show(line)) }
+        }
+    }
+}
+
+fn near_changes<'a>(lines: &[(&'a str, bool)], mut bytes: usize) -> Vec<(&'a str, bool)> {
+    const AROUND: usize = 3;
+    const GAP: (&str, bool) = ("…\n", false);
+    let mut shown = Vec::new();
+    for (at, &line) in lines.iter().enumerate() {
+        let is_near = lines[at.saturating_sub(AROUND)..lines.len().min(at + AROUND + 1)]
+            .iter()
+            .any(|(_, is_changed)| *is_changed);
+        if is_near && line.0.len() <= bytes {
+            bytes -= line.0.len();
+            shown.push(line);
+        } else if shown.last() != Some(&GAP) {
+            shown.push(GAP);
+        }
+    }
+    shown
+}
+
+fn if_it_fits(page: &Page<'_>, markup: Markup) -> Option<Markup> {
+    let bytes = room::of_markup(&markup.0);
+    (bytes <= page.room.left() / 2 && page.room.take(bytes)).then_some(markup)
 }
 
 fn coloured(text: &str) -> Markup {

@@ -9,8 +9,10 @@ use crate::response;
 use http::header::CONTENT_DISPOSITION;
 use http::{HeaderValue, StatusCode};
 use maud::{Markup, html};
-use registrar_formats::{Schema, Strictness, parse};
+use registrar_formats::review::document_paths;
+use registrar_formats::{NamedText, Schema, Strictness, parse};
 use registrar_model::SchemaType;
+use std::collections::BTreeMap;
 
 const BLOCK: usize = 512;
 const MAX_NAME: usize = 100;
@@ -44,6 +46,11 @@ pub(crate) async fn send(page: &Page<'_>) -> Answer {
         (name, text)
     } else if content.schema_type == SchemaType::Avro {
         (name, page.api.parsed(context, content, Strictness::Existing).await?.formatted("resolved"))
+    } else if content.schema_type == SchemaType::Json {
+        let own = format!("{}{extension}", stored.subject.name().trim_end_matches(extension));
+        let archive =
+            documents(if is_safe(&own) { &own } else { &name }, &text, &page.api.texts(context, content).await?)?;
+        (name + ".tar", archive + &"\0".repeat(2 * BLOCK))
     } else {
         let mut archive = entry(&name, &text)?;
         for import in page.api.texts(context, content).await? {
@@ -56,6 +63,18 @@ pub(crate) async fn send(page: &Page<'_>) -> Answer {
     let disposition = HeaderValue::try_from(format!("attachment; filename=\"{name}\"")).map_err(PageError::unfit)?;
     response.headers_mut().insert(CONTENT_DISPOSITION, disposition);
     Ok(response)
+}
+
+/// Returns the entries of a JSON Schema and of its references, each where its `$ref` looks for it.
+fn documents(path: &str, text: &str, references: &[NamedText]) -> Result<String, PageError> {
+    let mut files = BTreeMap::new();
+    for one in document_paths(path, text, references).map_err(PageError::unfit)? {
+        let own = one.reference.map_or(text, |at| &references[at].text);
+        if files.insert(one.path.clone(), own).is_some_and(|other| other != own) {
+            return Err(PageError::unfit(format!("Two different schemas belong at {}.", one.path)));
+        }
+    }
+    files.iter().map(|(path, text)| entry(path, text)).collect()
 }
 
 fn compilable(schema_type: SchemaType, text: &str) -> Result<String, PageError> {
@@ -71,10 +90,19 @@ fn is_plain(letter: char) -> bool {
     letter.is_ascii_alphanumeric() || "-_.".contains(letter)
 }
 
-/// Returns a file of a tar archive. Its name cannot lead out of the folder, or to a hidden file.
+/// Whether a name fits an archive, and leads neither out of the folder nor to a hidden file.
+fn is_safe(name: &str) -> bool {
+    let is_part = |part: &str| {
+        !part.is_empty()
+            && !part.starts_with('.')
+            && part.chars().all(|letter| is_plain(letter) || " @+".contains(letter))
+    };
+    name.len() <= MAX_NAME && name.trim_start_matches("./").split('/').all(is_part)
+}
+
+/// Returns a file of a tar archive.
 fn entry(name: &str, text: &str) -> Result<String, PageError> {
-    let is_safe = |part: &str| !part.is_empty() && !part.starts_with('.') && part.chars().all(is_plain);
-    if name.len() > MAX_NAME || !name.trim_start_matches("./").split('/').all(is_safe) {
+    if !is_safe(name) {
         return Err(PageError::unfit(format!(
             "An archive cannot have the name {name}. Use the command registrar pull."
         )));

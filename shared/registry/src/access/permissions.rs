@@ -2,7 +2,7 @@
 
 use crate::response_cache::PermissionTest::Allow;
 use crate::{Registry, RegistryError};
-use registrar_access::{Action, AuthMethod, EffectivePermissions, Resource, Role};
+use registrar_access::{Action, AuthMethod, EffectivePermissions, Grant, Resource, Role};
 use registrar_model::{ContextName, NamePattern, Subject};
 use std::sync::{Arc, OnceLock};
 
@@ -24,6 +24,8 @@ pub struct Forbidden {
     pub action: Action,
     /// The resource in words; `None` if the request does not name it, and the caller may not learn its name.
     pub resource: Option<String>,
+    /// The grant that permits it, and then a lesser one that is enough for an import which exists.
+    pub grants: Vec<Grant>,
 }
 
 impl Registry {
@@ -40,7 +42,7 @@ impl Registry {
 
     /// Refuses an action on a resource that the request names, unless it is permitted.
     pub fn demand(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
-        if self.has_right(action, resource) { Ok(()) } else { self.deny(action, Some(resource.to_string())) }
+        if self.has_right(action, resource) { Ok(()) } else { self.deny(action, Some(resource)) }
     }
 
     /// As [`Registry::demand`], for a subject that the operation has found.
@@ -49,16 +51,16 @@ impl Registry {
         if self.has_right(action, resource) {
             Ok(())
         } else {
-            self.deny(action, self.sees(subject).then(|| resource.to_string()))
+            self.deny(action, self.sees(subject).then_some(resource))
         }
     }
 
     /// As [`Registry::demand`], for a change that `report-only` must not let through whatever its action is.
     pub fn insist(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
-        if self.has_right(action, resource) { Ok(()) } else { Err(self.denial(action, Some(resource.to_string()))) }
+        if self.has_right(action, resource) { Ok(()) } else { Err(self.denial(action, Some(resource))) }
     }
 
-    pub(crate) fn deny(&self, action: Action, resource: Option<String>) -> Result<(), RegistryError> {
+    pub(crate) fn deny(&self, action: Action, resource: Option<Resource<'_>>) -> Result<(), RegistryError> {
         // A principal that manages KEKs can have the DEK of any subject unwrapped under its own subject. One that manages DEKs
         // can make records unreadable for ever.
         let is_waivable = action.role() != Role::Administrator
@@ -72,16 +74,33 @@ impl Registry {
     }
 
     /// Keeps the first denial of the request for the log and the audit.
-    fn denial(&self, action: Action, resource: Option<String>) -> RegistryError {
-        let forbidden = Forbidden { action, resource };
+    pub(crate) fn denial(&self, action: Action, resource: Option<Resource<'_>>) -> RegistryError {
+        let grants = resource.map(|resource| self.missing_grants(action, resource)).unwrap_or_default();
+        let forbidden = Forbidden { action, resource: resource.map(|one| one.to_string()), grants };
         if let Some(permissions) = self.permissions() {
             permissions.denial.get_or_init(|| forbidden.clone());
         }
         RegistryError::Forbidden(forbidden)
     }
 
+    fn missing_grants(&self, action: Action, resource: Resource<'_>) -> Vec<Grant> {
+        // No grant overrules a policy that forbids.
+        if self.permissions().is_some_and(|all| all.effective.forbid(action, resource)) {
+            return Vec::new();
+        }
+        let all_in = |contexts| vec![Grant { role: action.role(), contexts, subjects: NamePattern::ALL }];
+        match resource {
+            Resource::Registry => all_in(NamePattern::ALL),
+            Resource::Context(context) => all_in(NamePattern::Exactly(context.as_str().to_owned())),
+            Resource::Subject(subject) if action == Action::RegisterSchema && !self.sees(subject) => {
+                vec![Grant::needed_for(action, subject), Grant::needed_for(Action::ReadSubject, subject)]
+            }
+            Resource::Subject(subject) => vec![Grant::needed_for(action, subject)],
+        }
+    }
+
     /// The verdict, enforced or not.
-    pub(crate) fn has_right(&self, action: Action, resource: Resource<'_>) -> bool {
+    pub fn has_right(&self, action: Action, resource: Resource<'_>) -> bool {
         self.permissions().is_none_or(|permissions| self.ask(&permissions.effective, Allow, action, resource))
     }
 

@@ -30,6 +30,11 @@ impl Registry {
                 return Ok(found);
             }
         };
+        if matches!(error, RegistryError::SchemaNotFound)
+            && let Some(found) = Box::pin(self.import_for_reader(subject, &request, &options.format)).await?
+        {
+            return Ok(found);
+        }
         let (other, request) = (&self.without_aliases(), &request);
         let look = |named_so| async move {
             let normalize = self.normalize_as(subject, asked).await?;
@@ -52,7 +57,7 @@ impl Registry {
     }
 
     /// The version of exactly this subject that has this content.
-    async fn lookup_in(
+    pub(super) async fn lookup_in(
         &self,
         subject: &Subject,
         request: &SchemaRequest,

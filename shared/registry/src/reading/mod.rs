@@ -6,6 +6,7 @@ mod cross_context;
 mod entries;
 mod existence;
 mod find_tags;
+mod for_readers;
 mod latest;
 mod listed_rows;
 mod lookup;

@@ -66,7 +66,11 @@ impl Registry {
         let refusal = |details| broken(context, &content, details);
         let (referenced, is_readable) = Box::pin(self.texts_of(context, &content.references, refusal)).await?;
         if !is_readable {
-            return Err(RegistryError::Forbidden(Forbidden { action: Action::ReadSubject, resource: None }));
+            return Err(RegistryError::Forbidden(Forbidden {
+                action: Action::ReadSubject,
+                resource: None,
+                grants: Vec::new(),
+            }));
         }
         Ok(WholeSchema { id, guid, content, referenced })
     }

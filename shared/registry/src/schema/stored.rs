@@ -42,7 +42,7 @@ impl Stored<'_> {
         if self.is_readable {
             self.schema()
         } else {
-            Err(RegistryError::Forbidden(Forbidden { action: Action::ReadSubject, resource: None }))
+            Err(RegistryError::Forbidden(Forbidden { action: Action::ReadSubject, resource: None, grants: Vec::new() }))
         }
     }
 

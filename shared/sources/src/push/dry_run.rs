@@ -89,8 +89,9 @@ impl Push<'_> {
             verdict = self.ask(step, requests).await?;
         }
         if verdict.as_ref().is_some_and(is_incompatible)
-            && let Some(reason) =
-                unit.settings.acceptance(self.predecessor(&step.subject, &unit.settings).await?.as_ref(), &unit.schema)
+            && let Some(reason) = unit
+                .settings
+                .acceptance(self.predecessor(&step.subject, &unit.settings, &unit.schema).await?.as_ref(), &unit.schema)
         {
             step.accepted = Some(reason.to_owned());
             verdict = self.ask(step, requests).await?;
@@ -183,7 +184,7 @@ impl Push<'_> {
 
     async fn name_way_out(&self, step: &Step, report: &mut SchemaReport) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
-        let old = self.predecessor(&step.subject, &unit.settings).await?;
+        let old = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
         if unit.settings.acceptance(old.as_ref(), &unit.schema).is_some() {
             report.advice = Advised {
                 ways_out: self.forcing_commands(step, report.level.unwrap_or("LEVEL")),

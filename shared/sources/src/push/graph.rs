@@ -1,13 +1,13 @@
 //! The schemas of a tree with their subjects and references, in an order in which a registry takes them.
 
-use crate::imports::{Import, Reader};
+use crate::imports::Reader;
 use crate::project::{Names, Project};
 use crate::review::{Finding, SchemaReport, Verdict, place_of_import};
 use crate::settings::Settings;
 use crate::subjects::{ImportRoots, path_below, record_of};
-use crate::text::{LinkedSchema, SchemaText};
+use crate::text::{Import, LinkedSchema, SchemaText};
 use registrar_client::Error;
-use registrar_formats::NamedText;
+
 use registrar_model::{ContextName, SchemaType, Subject};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -24,6 +24,10 @@ pub(crate) struct Unit {
     /// The folder at which its path begins.
     pub(crate) root: PathBuf,
     pub(crate) subjects: Vec<String>,
+    /// Its subject in a push of the whole project, if that has no `roots` and only a part is pushed.
+    pub(super) subject_in_project: Option<String>,
+    /// Whether another team owns it.
+    pub(super) is_copy: bool,
     pub(crate) settings: Settings,
     /// The length of the longest chain of its imports. `None` in or above a circle.
     pub(crate) depth: Option<usize>,
@@ -140,6 +144,10 @@ impl Graph {
                 Vec::new()
             });
             names.extend(import_paths.remove(&place).unwrap_or_default());
+            if names.is_empty() && unit.schema.own.record_name().is_none() {
+                let whole = project.path_without_roots(file).filter(|whole| *whole != path);
+                unit.subject_in_project = whole.map(|whole| qualified(&self.context, &whole));
+            }
             if names.is_empty() {
                 names.push(unit.schema.own.record_name().map_or(path, str::to_owned));
             }
@@ -158,38 +166,36 @@ impl Graph {
         let mut order: Vec<_> = (0..self.units.len()).filter(|&place| self.units[place].depth.is_some()).collect();
         order.sort_by_key(|&place| self.units[place].depth);
         for place in order {
-            if self.shadowed(place).is_some() {
+            let mut met = self.texts_behind(&self.units[place].imports);
+            let mut shadowed = self.units[place].shadowed_among(&met);
+            if shadowed.is_some() {
                 let mut imports = std::mem::take(&mut self.units[place].imports);
                 imports.sort_by_key(|(name, to)| (self.units[*to].depth, name.matches('/').count()));
+                met = self.texts_behind(&imports);
+                shadowed = self.units[place].shadowed_among(&met);
                 self.units[place].imports = imports;
             }
-            if let Some(name) = self.shadowed(place) {
+            if let Some(name) = shadowed {
                 let why = format!(
                     "{name} means two different files among its imports, and a registry keeps one for each name; rename one"
                 );
                 self.units[place].fault = Some(Finding::new("AMBIGUOUS_REFERENCE", why));
             }
-            self.units[place].schema.references = self.texts_behind(&self.units[place].imports);
+            self.units[place].schema = LinkedSchema::new(Rc::clone(&self.units[place].schema.own), met);
         }
     }
 
     /// Returns the texts that a registry finds behind references.
-    pub(super) fn texts_behind(&self, imports: &[(String, usize)]) -> Vec<NamedText> {
+    pub(super) fn texts_behind(&self, imports: &[(String, usize)]) -> Vec<Import> {
         let (mut all, mut seen) = (Vec::new(), HashSet::new());
         for (name, to) in imports {
             let schema = &self.units[*to].schema;
             if seen.insert(name) {
-                all.extend(schema.references.iter().filter(|one| seen.insert(&one.name)).cloned());
-                all.push(NamedText { name: name.clone(), text: schema.own.text.clone() });
+                all.extend(schema.imports.iter().filter(|one| seen.insert(&one.name)).cloned());
+                all.push(Import { name: name.clone(), schema: Rc::clone(&schema.own) });
             }
         }
         all
-    }
-
-    fn shadowed(&self, place: usize) -> Option<String> {
-        let (unit, met) = (&self.units[place], self.texts_behind(&self.units[place].imports));
-        let differs = |wanted: &&NamedText| met.iter().any(|one| one.name == wanted.name && one.text != wanted.text);
-        unit.schema.references.iter().find(differs).map(|wanted| wanted.name.clone())
     }
 
     /// Returns the subject that a reference of this name points to.
@@ -203,7 +209,7 @@ impl Graph {
         let unit = &mut self.units[place];
         let by_path = (unit.schema.own.schema_type == SchemaType::Protobuf).then(|| qualified(&self.context, name));
         if let Some(subject) = before.or(by_path) {
-            unit.subjects = vec![subject];
+            (unit.subjects, unit.subject_in_project) = (vec![subject], None);
         }
     }
 
@@ -256,11 +262,19 @@ impl Unit {
             root: PathBuf::new(),
             subjects: Vec::new(),
             settings: Settings::default(),
+            subject_in_project: None,
+            is_copy: false,
             depth: None,
             fault: None,
             normalized: OnceCell::new(),
             reader,
         }
+    }
+
+    fn shadowed_among(&self, met: &[Import]) -> Option<String> {
+        let met: HashMap<_, _> = met.iter().map(|one| (&one.name, one)).collect();
+        let differs = |wanted: &&Import| met.get(&wanted.name).is_some_and(|one| one != wanted);
+        self.schema.imports.iter().find(differs).map(|wanted| wanted.name.clone())
     }
 
     /// A Protobuf serializer sends a descriptor, whose text equals that of the file only if both are normalized.
@@ -298,14 +312,14 @@ Finding { place: place_of_import(own, missing[0]), ..Finding::new("MISSING_IMPOR
 /// Returns the direct imports. The `$ref` of an imported document is resolved from the top, so the top also names the documents that
 /// have another name from there.
 pub(super) fn references_of(reader: &mut Reader<'_>, own: &Rc<SchemaText>) -> Result<Vec<Import>, Error> {
-    let mut direct = reader.direct_imports(own)?;
+    let mut direct = reader.direct_imports(own)?.to_vec();
     if own.schema_type != SchemaType::Json {
         return Ok(direct);
     }
     let all = reader.all_imports(own)?;
     let mut known: HashSet<_> = direct.iter().map(|one| one.name.clone()).collect();
     for user in &all {
-        for Import { name: written, schema } in reader.direct_imports(&user.schema)? {
+        for Import { name: written, schema } in reader.direct_imports(&user.schema)?.iter().cloned() {
             let name = user.name_of(&written);
             if name != written && known.insert(name.clone()) {
                 direct.push(Import { name, schema });

@@ -2,12 +2,14 @@
 //! [`Push::dry_run`] asks what it would refuse, and [`Push::write`] registers.
 //! `single` does the same for one file and a given subject.
 
+mod copies;
 mod defaults;
 mod dry_run;
 pub(crate) mod graph;
 mod pending;
 mod revert;
 mod single;
+mod spelling;
 mod step;
 
 pub use single::{GivenReference, Submission};
@@ -109,13 +111,15 @@ impl<'a> Push<'a> {
         options: PushOptions,
     ) -> Result<Self, Error> {
         let mut graph = read_tree(search, paths, options.reporter)?;
-        graph.refuse_shared_subjects();
+        graph.mark_copies(search, Vec::new())?;
         graph.refuse_unreachable_imports();
         Ok(Self { client, graph, versions: RefCell::default(), options, review: Review::new(options.reporter) })
     }
 
     /// Returns a step for each subject, imports first. It writes nothing, and leaves the verdicts to [`Self::dry_run`].
     pub async fn plan(&mut self) -> Result<Vec<Step>, Error> {
+        self.keep_subjects_of_project().await?;
+        self.graph.refuse_shared_subjects();
         let mut steps = Vec::new();
         for (place, unit) in self.graph.units.iter_mut().enumerate() {
             let mut fault = unit.take_fault();
@@ -132,6 +136,30 @@ impl<'a> Push<'a> {
         self.by_depth("comparing", open, async |step| self.compare(step).await).await?;
         refuse_shared_aliases(&mut steps);
         Ok(steps)
+    }
+
+    /// A file that was pushed with its whole project stays in that subject when it is pushed alone.
+    async fn keep_subjects_of_project(&mut self) -> Result<(), Error> {
+        if self.graph.units.iter().all(|unit| unit.subject_in_project.is_none()) {
+            return Ok(());
+        }
+        let known: HashSet<_> = self.subjects_of_context().await?.into_iter().collect();
+        for unit in &mut self.graph.units {
+            if let Some(subject) = unit.subject_in_project.take()
+                && known.contains(&subject)
+            {
+                unit.subjects = vec![subject];
+            }
+        }
+        Ok(())
+    }
+
+    async fn subjects_of_context(&self) -> Result<Vec<String>, Error> {
+        let context = &self.graph.context;
+        let prefix = (!context.is_default()).then(|| Subject::new(context.clone(), "").to_string());
+        let mut all = self.client.list(calls::subjects().with_each("subjectPrefix", prefix)).await?;
+        all.retain(|name| Subject::parse(name).context() == context);
+        Ok(all)
     }
 
     /// Makes the changes of a plan without refusals, and marks each step that is written.
@@ -160,11 +188,9 @@ impl<'a> Push<'a> {
 
     /// Returns the subjects of the project's context that no file has.
     pub async fn subjects_without_files(&self) -> Result<Vec<String>, Error> {
-        let context = &self.graph.context;
-        let prefix = (!context.is_default()).then(|| Subject::new(context.clone(), "").to_string());
-        let mut names = self.client.list(calls::subjects().with_each("subjectPrefix", prefix)).await?;
+        let mut names = self.subjects_of_context().await?;
         let known: HashSet<_> = self.graph.units.iter().flat_map(|unit| &unit.subjects).collect();
-        names.retain(|name| !known.contains(name) && Subject::parse(name).context() == context);
+        names.retain(|name| !known.contains(name));
         Ok(names)
     }
 
@@ -196,21 +222,24 @@ impl<'a> Push<'a> {
         let (unit, subject) = (&self.graph.units[step.unit], step.subject.clone());
         let config = registered::config(self.client, &subject).await;
         step.alias_of = config.as_ref().ok().and_then(|config| registered::alias_in(config, &subject));
-        let level = self.level_to_set(unit, &subject, config)?;
+        let level = if unit.is_copy { None } else { self.level_to_set(unit, &subject, config)? };
         step.level = level.map(Level::name);
-        step.latest = registered::latest(self.client, &subject).await?.map(|found| found.version);
+
         if let Some(wanted) = unit.settings.policy.map(Policy::name) {
             let config = registered::config(self.client, &subject).await?;
             step.policy = (config["compatibilityPolicy"] != wanted).then_some(wanted);
         }
-        if step.latest.is_none() {
+        let Some(latest) = registered::latest(self.client, &subject).await? else { return Ok(()) };
+        step.latest = Some(latest.version);
+        step.action = Action::Update;
+        if !self.are_registered(&unit.imports) || !unit.schema.parsed().is_ok_and(|one| one.validate(false).is_ok()) {
             return Ok(());
         }
-        step.action = Action::Update;
-        if self.are_registered(&unit.imports)
-            && unit.schema.parsed().is_ok_and(|one| one.validate(false).is_ok())
-            && let Some((version, id)) = self.look_up(unit, &subject, &self.body(step)).await?
-        {
+        let found = match self.look_up(unit, &subject, &self.body(step)).await? {
+            None => Box::pin(self.respelled(step, &latest)).await?,
+            found => found,
+        };
+        if let Some((version, id)) = found {
             if let Some(Finding { message: why, .. }) = unit.missing_imports() {
                 self.options.reporter.warn(&format!("{}: {why}", step.file));
             }

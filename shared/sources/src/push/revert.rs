@@ -3,59 +3,71 @@
 use super::{Action, Push, Step};
 use crate::registered;
 use crate::review::{Finding, SchemaReport, Verdict};
-use crate::settings::Settings;
-use crate::text::LinkedSchema;
 use registrar_client::{Error, Transport, calls};
+use registrar_formats::review::Likeness;
+use registrar_text::date_time;
 use serde_json::{Value, json};
 
 /// As the `version` of a registration, it makes a new version of a known text. That differs by `VERSION_PROPERTY`.
 pub(super) const NEXT_VERSION: i32 = -1;
 const VERSION_PROPERTY: &str = "confluent:version";
 
-fn content(version: &Value) -> Value {
+fn contract(version: &Value) -> Value {
     let metadata = &version["metadata"];
     let mut properties = metadata["properties"].as_object().cloned().unwrap_or_default();
     properties.remove(VERSION_PROPERTY);
-    json!([version["schema"], version["references"], version["ruleSet"], metadata["tags"], properties])
+    json!([version["ruleSet"], metadata["tags"], properties])
 }
 
 impl Push<'_> {
-    /// Returns the version that an accepted change must follow. Without a `registrar.toml`, nothing is accepted.
-    pub(super) async fn predecessor(&self, subject: &str, settings: &Settings) -> Result<Option<LinkedSchema>, Error> {
-        if settings.name.is_none() {
-            return Ok(None);
-        }
-        Ok(registered::versions(self.client, subject, registered::Depth::Latest).await?.pop())
+    /// Says who has registered the latest version and when, as far as the registry tells.
+    pub(super) async fn origin_of_latest(&self, subject: &str) -> Result<String, Error> {
+        let latest =
+            self.client.typed().call(calls::version(subject, "latest").flag("createdBy", true).whole()).await?.json;
+        let who = latest["createdBy"].as_str().unwrap_or("a caller that the registry does not name");
+        let when = latest["ts"].as_u64().and_then(date_time).map(|time| format!(" at {time}")).unwrap_or_default();
+        Ok(format!("version {} was registered{when} by {who}", latest["version"]))
     }
 
     pub(super) async fn found(&self, step: &mut Step, mut version: u32, mut id: u32) -> Result<(), Error> {
-        let unit = &self.graph.units[step.unit];
         step.action = Action::Unchanged;
         if let Some(latest) = step.latest.filter(|&latest| latest > version) {
             let read =
                 async |number: u32| self.client.typed().call(calls::version(&step.subject, number).whole()).await;
             let (old, new) = (read(version).await?.json, read(latest).await?.json);
-            let before = self.predecessor(&step.subject, &unit.settings).await?;
-            if content(&old) == content(&new) {
+            let has_same_contract = contract(&old) == contract(&new);
+            if has_same_contract && old["schema"] == new["schema"] && old["references"] == new["references"] {
                 (version, id) = self.restored(step).await?;
-            } else if unit.settings.acceptance(before.as_ref(), &unit.schema).is_some() {
-                (step.action, step.restores) = (Action::Update, Some(version));
-                return Ok(());
-            } else if self.options.allows_older {
-                step.action = Action::Older;
-            } else {
-                let why = format!(
-                    "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; change the file, delete the later versions, or give --allow-older"
-                );
-                let finding = Finding {
-                    remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),
-                    ..Finding::new("OLDER_VERSION", why)
-                };
-                step.refuse(SchemaReport::failed(&step.file, Verdict::Older, finding));
+            } else if !has_same_contract || self.likeness_of(step, latest).await? == Likeness::Different {
+                self.overtaken(step, version, latest).await?;
+                if step.action == Action::Update {
+                    return Ok(());
+                }
             }
         }
         self.versions.borrow_mut().insert(step.subject.clone(), version);
         (step.version, step.id) = (Some(version), Some(id));
+        Ok(())
+    }
+
+    async fn overtaken(&self, step: &mut Step, version: u32, latest: u32) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        let before = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
+        if unit.settings.acceptance(before.as_ref(), &unit.schema).is_some() {
+            (step.action, step.restores) = (Action::Update, Some(version));
+        } else if self.options.allows_older || unit.is_copy {
+            step.action = Action::Older;
+        } else {
+            let origin = self.origin_of_latest(&step.subject).await?;
+            let why = format!(
+                "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; change the file, delete the later versions, or give --allow-older"
+            );
+            let finding = Finding {
+                remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),
+                ..Finding::new("OLDER_VERSION", why)
+            };
+            step.refuse(SchemaReport::failed(&step.file, Verdict::Older, finding));
+        }
         Ok(())
     }
 

@@ -3,13 +3,14 @@
 use super::graph::{Graph, references_of};
 use super::step::{Action, Step};
 use super::{Push, PushOptions};
-use crate::imports::Import;
+use registrar_formats::review::Likeness;
+
 use crate::registered::{self, cause_first};
 use crate::review::Finding;
 use crate::review::{Review, SchemaReport, Style, SubjectCheck, Verdict};
 use crate::search::{Listing, Search, outermost};
 use crate::settings::{Settings, normal_text};
-use crate::text::{LinkedSchema, SchemaText};
+use crate::text::{Import, LinkedSchema, SchemaText};
 use crate::tree::FileTree;
 use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
 use registrar_client::{Call, Error, ErrorKind, RegistryClient, Reporter, Transport, Workers, calls};
@@ -87,13 +88,8 @@ impl GivenReference {
         }
         let registered = numbered(client, subject, given).await?;
         let references = client.referenced_texts(Some(subject), registered.clone()).await?;
-        let mut linked = LinkedSchema { references, registered, ..schema };
-        if linked.validated().is_err() {
-            let is_given = |name: &str| linked.references.iter().any(|one| one.name == name);
-            let local: Vec<_> = schema.references.into_iter().filter(|one| !is_given(&one.name)).collect();
-            linked.references.extend(local);
-        }
-        Ok(linked)
+        let linked = LinkedSchema::with_registered(Rc::clone(&schema.own), registered, references);
+        Ok(if linked.validated().is_ok() { linked } else { linked.and_imports(&schema.imports) })
     }
 }
 
@@ -113,7 +109,11 @@ impl<'a> Submission<'a> {
         let is_given = |name: &String| given.iter().any(|one| one.name == name.as_str());
         let mut is_complete = own.links.needed.iter().all(is_given);
         if !is_complete && !given.is_empty() {
-            schema.references = client.referenced_texts(Some(subject), given.clone()).await?;
+            schema = LinkedSchema::with_registered(
+                Rc::clone(&own),
+                given.clone(),
+                client.referenced_texts(Some(subject), given.clone()).await?,
+            );
             is_complete = schema.validated().is_ok();
         }
         let mut imports: Vec<Import> = if is_complete { Vec::new() } else { references_of(&mut reader, &own)? };
@@ -132,11 +132,8 @@ impl<'a> Submission<'a> {
             graph.use_as_import(*place, name, before);
         }
         graph.refuse_shared_subjects();
-        let local_texts = graph.texts_behind(&local);
-        let is_new = |name: &str| schema.references.iter().all(|one| one.name != name);
-        let local_texts: Vec<_> = local_texts.into_iter().filter(|one| is_new(&one.name)).collect();
-        schema.references.extend(local_texts);
-        schema.files = graph.units.iter().map(|unit| Rc::clone(&unit.schema.own)).collect();
+        graph.mark_copies(search, local.iter().map(|(_, to)| (own.path().to_owned(), *to)).collect())?;
+        let schema = schema.and_imports(&graph.texts_behind(&local));
         let options = PushOptions { parallel: Workers::USUAL, allows_older: true, is_dry_run: false, reporter };
         let imports = Push { client, graph, versions: RefCell::default(), options, review: Review::new(reporter) };
         Ok(Self {
@@ -151,10 +148,12 @@ impl<'a> Submission<'a> {
 
     /// Returns the schema with the texts of all its references.
     pub async fn linked(&self) -> Result<LinkedSchema, Error> {
-        let mut schema = LinkedSchema { registered: self.references(), ..self.schema.clone() };
-        if schema.references.is_empty() {
-            schema.references = self.imports.client.referenced_texts(Some(&self.subject), self.given.clone()).await?;
+        if self.schema.imports.is_empty() {
+            let texts = self.imports.client.referenced_texts(Some(&self.subject), self.given.clone()).await?;
+            return Ok(LinkedSchema::with_registered(Rc::clone(&self.schema.own), self.references(), texts));
         }
+        let mut schema = self.schema.clone();
+        schema.registered = self.references();
         Ok(schema)
     }
 
@@ -186,13 +185,18 @@ impl<'a> Submission<'a> {
             Some(call) if review.level.is_none() && review.policy.is_none() => self.dry_run(call).await?,
             _ => None,
         };
-        let old = self.imports.predecessor(&self.subject, &settings).await?;
+        let old = self.imports.predecessor(&self.subject, &settings, &schema).await?;
         let known = verdict.as_ref().filter(|one| one.is_new == Some(false)).and_then(|one| one.version);
         if let Some(version) = known
-            && old.as_ref().is_some_and(|old| normal_text(old) != normal_text(&schema))
+            && old.as_ref().is_some_and(|old| {
+                normal_text(old) != normal_text(&schema) && old.likeness_to(&schema) == Likeness::Different
+            })
             && settings.acceptance(old.as_ref(), &schema).is_none()
         {
-            let why = format!("the file equals version {version}, which is not the latest, so push would refuse it");
+            let origin = self.imports.origin_of_latest(&self.subject).await?;
+            let why = format!(
+                "the file equals version {version}, which is not the latest, so push would refuse it; {origin}"
+            );
             let finding =
                 Finding { remedy: settings.how_to_accept(old.as_ref(), &schema), ..Finding::new("OLDER_VERSION", why) };
             return Ok(SchemaReport::failed(&schema.own.label, Verdict::Older, finding));

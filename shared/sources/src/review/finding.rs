@@ -72,9 +72,9 @@ pub struct Finding {
 #[derive(Clone, Serialize)]
 pub struct Place {
     file: String,
-    line: usize,
+    pub(super) line: usize,
     #[serde(skip)]
-    excerpt: String,
+    pub(super) excerpt: String,
     #[serde(skip)]
     path: PathBuf,
 }

@@ -17,6 +17,13 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
     for finding in findings {
         let import = import_with(finding, schema);
         let text = import.unwrap_or(&schema.own);
+        let key = finding.site().map(|site| (site.clone(), finding.kind));
+        if let Some((key, file)) = key.as_ref().zip(text.file.as_ref())
+            && let Some((line, excerpt)) = text.located.borrow().get(key)
+        {
+            finding.place = Some(Place::new(file, *line, excerpt));
+            continue;
+        }
         let Some(source) = sources.entry(&text.label).or_insert_with(|| Source::new(text)) else { continue };
         let token = match (finding.site(), &finding.path) {
             (Some(Site { reference: Some(name), .. }), _) if import.is_none() => source.use_of(name),
@@ -24,7 +31,9 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
             (None, Some(path)) => source.path(path),
             (None, None) => None,
         };
-        finding.place = Some(source.place(token));
+        let place = source.place(token);
+        text.located.borrow_mut().extend(key.map(|key| (key, (place.line, place.excerpt.clone()))));
+        finding.place = Some(place);
     }
 }
 
@@ -36,9 +45,10 @@ fn import_with<'a>(finding: &Finding, schema: &'a LinkedSchema) -> Option<&'a Sc
     let path = finding.path.as_deref()?;
     let owner = path.rsplit_once('.').map_or(path, |(owner, _)| owner);
     schema
-        .files
+        .imports
         .iter()
-        .map(AsRef::as_ref)
+        .map(|one| &*one.schema)
+        .filter(|one| one.file.is_some())
         .find(|file| file.links.defined.iter().any(|name| name == path || name == owner))
 }
 

@@ -73,6 +73,6 @@ fn has_same_name(old: &LinkedSchema, new: &LinkedSchema) -> bool {
 }
 
 fn has_same_imports(old: &LinkedSchema, new: &LinkedSchema) -> bool {
-    let names = |one: &LinkedSchema| one.references.iter().map(|text| text.name.clone()).collect::<BTreeSet<_>>();
+    let names = |one: &LinkedSchema| one.imports.iter().map(|text| text.name.clone()).collect::<BTreeSet<_>>();
     names(old) == names(new)
 }

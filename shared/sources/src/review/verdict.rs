@@ -78,8 +78,8 @@ impl CheckRules<'_> {
         if history.earlier.is_empty() {
             return Ok(SchemaReport { source, verdict: Verdict::New, ..SchemaReport::default() });
         }
-        let new = Version::new(new, history.new.references.clone());
-        let version = |old: &LinkedSchema| Ok(Version::new(old.parsed()?, old.references.clone()));
+        let new = history.new.version(new);
+        let version = |old: &LinkedSchema| Ok(old.version(old.parsed()?));
         let earlier = history.earlier.iter().rev().map(version).collect::<Result<Vec<_>, Error>>()?;
         let report = SchemaReport { source, level, schema: Some(Rc::clone(own)), ..SchemaReport::default() };
         let mut comparer = Comparer {
@@ -100,14 +100,20 @@ impl CheckRules<'_> {
         report.verdict = if report.findings.is_empty() { Verdict::Compatible } else { Verdict::Incompatible };
         let has_own_warning = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
         if !report.findings.is_empty() || has_own_warning || !self.review.renames.is_empty() {
-            report.advice = self.advice(history, &new, &earlier);
+            report.advice = self.advice(history, &new, &earlier, &report.findings);
             report.name_remedies();
         }
         SchemaReport::merge_causes(std::slice::from_mut(&mut report));
         Ok(report)
     }
 
-    fn advice(self, history: &History, new: &Version, earlier: &[Version]) -> registrar_explain::Advised {
+    fn advice(
+        self,
+        history: &History,
+        new: &Version,
+        earlier: &[Version],
+        findings: &[Finding],
+    ) -> registrar_explain::Advised {
         let own = &history.new.own;
         let question = Question {
             new,
@@ -120,7 +126,8 @@ impl CheckRules<'_> {
             renames: &self.review.renames,
             situation: &self.situation(history),
         };
-        question.advice()
+        let is_imported = findings.iter().filter_map(Finding::site).any(|site| site.reference.is_some());
+        if is_imported { question.advice_without_edits() } else { question.advice() }
     }
 
     fn situation(self, History { new, settings, .. }: &History) -> Situation {

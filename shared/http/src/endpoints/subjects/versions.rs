@@ -15,7 +15,7 @@ use crate::protocol::warnings;
 use crate::service::call::{Answer, Answered, Call, json, json_page};
 use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
-use registrar_access::Action;
+use registrar_access::{Action, Resource};
 use registrar_api as api;
 use registrar_api::ErrorCode::{
     ContentRuleBroken, Denied, Disabled, Incompatible, InvalidRuleSet, InvalidSchema, InvalidSubject, InvalidVersion,
@@ -58,7 +58,7 @@ pub(crate) static REGISTER: Route = Route::post(
     &register,
     About {
         id: "registerSchema",
-        rule: Rule::Subject(Action::RegisterSchema),
+        rule: Rule::Registration,
         group: GROUP,
         summary: "Register a schema",
         activity: "registering a schema",
@@ -67,7 +67,7 @@ pub(crate) static REGISTER: Route = Route::post(
 )
 .outlasts_outage()
 .cacheable()
-.details("If the subject already has the schema, its version is returned and nothing is written.")
+.details("If the subject already has the schema, its version is returned and nothing is written. For that, `readSubject` is enough.")
 .writes()
 .timeout(REGISTER_TIMEOUT)
 .query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &NO_DRY_RUN, &IF_ID, &IF_MODE])
@@ -87,7 +87,12 @@ pub(crate) static REGISTER: Route = Route::post(
 
 async fn register(call: Call) -> Answer {
     refuse_dry_run(&call)?;
-    let request = call.schema("register.request")?;
+    let (registry, subject) = (call.registry(), call.subject());
+    let request = call.schema("register.request");
+    if request.is_err() {
+        registry.demand(Action::RegisterSchema, Resource::Subject(&subject))?;
+    }
+    let request = request?;
     let options = RegisterOptions {
         normalize: call.query.flag(&NORMALIZE),
         format: call.query.text(&FORMAT),
@@ -95,7 +100,11 @@ async fn register(call: Call) -> Answer {
         ..RegisterOptions::default()
     };
     let text = request.schema.clone();
-    let registered = call.registry().register(&call.subject(), request, &options).await?;
+    let registered = if registry.only_reads(&subject) {
+        Box::pin(registry.register_as_reader(&subject, request, &options)).await?
+    } else {
+        registry.register(&subject, request, &options).await?
+    };
     let warning = match text {
         None => warnings::about_envelope(&call.body),
         Some(text) if registered.content.schema_type == SchemaType::Avro => warnings::about_attributes(&text),

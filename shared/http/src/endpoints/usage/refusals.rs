@@ -23,7 +23,7 @@ pub(crate) static LIST: Route = Route::get(
         success: Success::json("The refusals.", Named(Refusals::NAME)),
     },
 )
-.details("It needs `readAudit` and `readSubject` on the subject, which need not exist. An alias needs them on its target too, and shows the refusals of both.")
+.details("It needs `readSubject`, and `registerSchema` or `readAudit`, on the subject, which need not exist. An alias needs them on its target too, and shows the refusals of both.")
 .query(&[&USED_SUBJECT])
 .no_store();
 
@@ -42,9 +42,14 @@ async fn list(call: Call) -> Answer {
 }
 
 async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedRequest>, Failure> {
-    for action in [Action::ReadAudit, Action::ReadSubject] {
-        call.registry().demand(action, Resource::Subject(subject))?;
+    let (registry, resource) = (call.registry(), Resource::Subject(subject));
+    let is_forbidden = registry.permissions().is_some_and(|all| all.effective.forbid(Action::ReadAudit, resource));
+    if is_forbidden {
+        registry.insist(Action::ReadAudit, resource)?;
+    } else if !registry.has_right(Action::ReadAudit, resource) {
+        registry.insist(Action::RegisterSchema, resource)?;
     }
+    registry.demand(Action::ReadSubject, resource)?;
     let notes =
         if call.options().stores_refusals { call.registry().store().refusals(subject).await? } else { Vec::new() };
     let mut refusals = Vec::new();

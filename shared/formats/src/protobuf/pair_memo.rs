@@ -1,0 +1,60 @@
+//! The pairs of messages that earlier comparisons have seen, as a graph. A file that reaches a pair has its differences.
+
+use super::names::Origin;
+use super::oneofs::Rules;
+use crate::Difference;
+use crate::reported::Reported;
+use std::collections::HashMap;
+
+/// All that the comparison of two messages depends on.
+#[derive(Debug, PartialEq, Eq, Hash)]
+pub(super) struct PairKey {
+    /// The old and the new file. A reference has its number in the pool here.
+    pub(super) files: [Origin; 2],
+    pub(super) local_name: String,
+    pub(super) rules: Rules,
+    pub(super) has_edition: bool,
+}
+
+/// What two files or messages have themselves.
+#[derive(Debug, Default)]
+pub(super) struct Compared {
+    pub(super) differences: Vec<Difference>,
+    /// The pairs that their fields refer to.
+    pub(super) uses: Vec<usize>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct PairMemo {
+    places: HashMap<PairKey, usize>,
+    pub(super) pairs: Vec<Compared>,
+}
+
+impl PairMemo {
+    /// Returns the place of a pair, and whether it is still to be compared.
+    pub(super) fn place(&mut self, key: PairKey) -> (usize, bool) {
+        let next = self.pairs.len();
+        let place = *self.places.entry(key).or_insert(next);
+        if place == next {
+            self.pairs.push(Compared::default());
+        }
+        (place, place == next)
+    }
+
+    /// Returns the differences of two files, with those of all pairs that they reach.
+    pub(super) fn differences_from(&self, top: &Compared) -> Vec<Difference> {
+        let mut reported = Reported::default();
+        let mut is_seen = vec![false; self.pairs.len()];
+        let mut waiting = vec![top];
+        while let Some(Compared { differences, uses }) = waiting.pop() {
+            for one in differences {
+                if !reported.is_full() {
+                    reported.add(one.clone(), one.path.len());
+                }
+            }
+            let unseen = uses.iter().rev().filter(|&&place| !std::mem::replace(&mut is_seen[place], true));
+            waiting.extend(unseen.map(|&place| &self.pairs[place]));
+        }
+        reported.into_vec()
+    }
+}

@@ -1,0 +1,61 @@
+//! What the schemas of a tree of files have in common, so that each file is parsed once and each pair of types is compared once.
+
+use super::causes::LossMemo;
+use super::pair_memo::PairMemo;
+use super::shared_file::{Import, ProtobufFile, SharedFile, read};
+use crate::SchemaError;
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// Parsed files and the results of their comparisons. It only grows, so it is for a command and not for a server. Clones share it.
+#[derive(Clone, Debug, Default)]
+pub struct FilePool(Arc<Mutex<Pooled>>);
+
+#[derive(Debug, Default)]
+pub(super) struct Pooled {
+    /// They live as long as the pool, so the other members may know them by their addresses.
+    files: HashMap<String, Result<ProtobufFile, SchemaError>>,
+    /// A number for each file with all that it imports.
+    linked: HashMap<(usize, Vec<Option<usize>>), usize>,
+    pub(super) pairs: PairMemo,
+    pub(super) losses: LossMemo,
+}
+
+impl FilePool {
+    /// Parses a text, unless the pool has it.
+    pub fn read(&self, text: &str) -> Result<ProtobufFile, SchemaError> {
+        let files = &mut self.lock().files;
+        if let Some(known) = files.get(text) {
+            return known.clone();
+        }
+        files.entry(text.to_owned()).or_insert(read(text).map(SharedFile::new).map(ProtobufFile)).clone()
+    }
+
+    pub(super) fn lock(&self) -> MutexGuard<'_, Pooled> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn is(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
+    }
+
+    /// Returns a number for each import and then for the file. Two files have the same if their texts and all their imports do.
+    /// `None` unless each import follows its own imports.
+    pub(super) fn identities(&self, own: &SharedFile, imports: &[Import]) -> Option<Vec<usize>> {
+        let linked = &mut self.lock().linked;
+        let places: HashMap<_, _> = imports.iter().map(|import| &import.name).zip(0_usize..).collect();
+        let mut all = Vec::new();
+        for file in imports.iter().map(|import| &*import.file).chain([own]) {
+            let mut inner = Vec::new();
+            for path in file.imports.iter().chain(&file.public_imports) {
+                inner.push(match places.get(path) {
+                    Some(&place) => Some(*all.get(place)?),
+                    None => None,
+                });
+            }
+            let next = linked.len();
+            all.push(*linked.entry((file.address(), inner)).or_insert(next));
+        }
+        Some(all)
+    }
+}

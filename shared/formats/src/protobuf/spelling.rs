@@ -1,0 +1,63 @@
+//! A file as serializers send it. They have only its descriptor, which keeps neither the order nor the names as they were written.
+
+use super::link::Linker;
+use super::model::{Field, File, Type};
+use super::{from_descriptor, normalize, text, to_descriptor};
+use crate::likeness::Likeness;
+use base64::Engine as _;
+
+pub(super) fn likeness((sent, file): (&File, &File), (sent_linker, linker): (&Linker<'_>, &Linker<'_>)) -> Likeness {
+    if std::ptr::eq(sent, file) {
+        return Likeness::Same;
+    }
+    let Some(lines) = plain_lines(sent, sent_linker) else { return Likeness::Different };
+    if plain_lines(file, linker).as_ref() == Some(&lines) {
+        return Likeness::Same;
+    }
+    let has_custom_options =
+        sent.option_lists().into_iter().flatten().any(|one| one.custom && !one.name.starts_with("confluent."));
+    match (through_descriptor(sent, sent_linker), through_descriptor(file, linker)) {
+        (Some(one), Some(other)) if one == other && !has_custom_options => Likeness::Stripped,
+        _ => Likeness::Different,
+    }
+}
+
+/// Returns what is left of a file after a registry has read its descriptor.
+fn through_descriptor(file: &File, linker: &Linker<'_>) -> Option<Vec<String>> {
+    let descriptor = to_descriptor::build("", &plain(file, linker)?, linker, |_| true).encode();
+    lines_of(&from_descriptor::read(&base64::engine::general_purpose::STANDARD.encode(descriptor)).ok()?)
+}
+
+fn plain_lines(file: &File, linker: &Linker<'_>) -> Option<Vec<String>> {
+    lines_of(&plain(file, linker)?)
+}
+
+fn lines_of(file: &File) -> Option<Vec<String>> {
+    Some(text::print(file).ok()?.lines().filter(|line| !line.trim().is_empty()).map(str::to_owned).collect())
+}
+
+/// Normalizes, and removes the differences that normalizing keeps. The order of messages stays, since records name them by it.
+fn plain(file: &File, linker: &Linker<'_>) -> Option<File> {
+    // Reading the text puts defaults and JSON names back into their own members.
+    let mut file = super::parse::read(&text::print(&normalize::normalize(file, linker).ok()?).ok()?).ok()?;
+    let mut waiting = vec![&mut file.types];
+    while let Some(types) = waiting.pop() {
+        types.sort_by_cached_key(|one| one.as_enum().map(|found| found.name.clone()));
+        for one in types {
+            let Type::Message(message) = one else { continue };
+            message.fields_mut().for_each(drop_usual_json_name);
+            waiting.push(&mut message.types);
+        }
+    }
+    Some(file)
+}
+
+/// Some compilers write the JSON name of every field into the descriptor.
+fn drop_usual_json_name(field: &mut Field) {
+    let mut words = field.name.split('_');
+    let mut usual = words.next().unwrap_or_default().to_owned();
+    for (first, rest) in words.filter_map(|word| word.split_at_checked(1)) {
+        usual.extend([&first.to_ascii_uppercase(), rest]);
+    }
+    field.json_name.take_if(|name| *name == usual);
+}

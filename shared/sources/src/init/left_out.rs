@@ -1,0 +1,117 @@
+//! The files that would stop a push, each with the reason.
+
+use crate::input::Syntax;
+use crate::layout::MANIFEST;
+use crate::project::{PROJECT_FILE, is_of_server};
+use crate::push::graph::{Graph, Unit};
+use crate::search::{Listing, Search};
+use crate::text::SchemaText;
+use crate::tree::{FileTree, is_no_text};
+use registrar_client::Error;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashSet};
+use std::path::{Path, PathBuf};
+
+/// Files and folders, with the reasons.
+pub(super) type LeftOut = BTreeMap<PathBuf, String>;
+
+/// Returns what keeps the folder from being listed.
+pub(super) fn unreadable(search: &Search, top: &Path) -> Result<LeftOut, Error> {
+    let mut found = LeftOut::new();
+    for file in FileTree::Disk.files_below(top)?.into_iter().filter(|file| !search.project.excludes(file, top)) {
+        let folder = file.parent().unwrap_or(top);
+        if file.ends_with(PROJECT_FILE) && folder != top && !is_of_server(&file) {
+            found.insert(folder.to_owned(), format!("it has a {PROJECT_FILE} of its own"));
+        } else if Syntax::of(&file).is_some()
+            && let Some(why) = read_error(&file)
+        {
+            found.insert(file, why);
+        }
+    }
+    Ok(found)
+}
+
+fn read_error(file: &Path) -> Option<String> {
+    match FileTree::Disk.read(file) {
+        Ok(content) if file.ends_with(MANIFEST) => {
+            serde_json::from_str::<serde_json::Value>(&content.into_text()).err().map(|error| error.to_string())
+        }
+        Err(error) if !is_no_text(&error) => Some(error.to_string()),
+        _ => None,
+    }
+}
+
+/// Returns the files that repeat the `$id` or the record of another. Two that differ both stay, unless a third has to choose.
+pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> LeftOut {
+    let undecided = schemas.iter().filter(|one| reader.direct_imports(one).is_err());
+    let ambiguous: HashSet<_> =
+        undecided.flat_map(|user| user.links.needed.iter().map(|name| user.resolved(name))).collect();
+    let mut by_name = BTreeMap::<_, Vec<&SchemaText>>::new();
+    // A file with several types has others that would be lost.
+    for one in schemas.iter().filter(|one| one.member.is_none()) {
+        if let Some(name) = one.links.defined.first() {
+            by_name.entry(name).or_default().push(one);
+        }
+    }
+    let mut found = LeftOut::new();
+    for (name, mut all) in by_name {
+        all.sort_by_cached_key(|one| {
+            (is_alias(one.path()), Reverse(numbers_in(&one.label)), one.is_converted(), one.label.len())
+        });
+        for (at, one) in all.iter().enumerate().skip(1) {
+            if let Some(original) = all[..at].iter().find(|other| one.is_copy_of(other)) {
+                found.insert(one.path().to_owned(), format!("it is a copy of {}", original.label));
+            } else if ambiguous.contains(name) || is_alias(one.path()) {
+                found.insert(one.path().to_owned(), format!("{} defines {name} too", all[0].label));
+            }
+        }
+    }
+    found
+}
+
+fn is_alias(file: &Path) -> bool {
+    file.is_symlink() || file.with_extension("").iter().rev().take(2).any(|name| name == "latest" || name == "current")
+}
+
+fn numbers_in(name: &str) -> Vec<u64> {
+    name.split(|letter: char| !letter.is_ascii_digit()).filter_map(|digits| digits.parse().ok()).collect()
+}
+
+/// Returns the files of which no graph can be made.
+pub(super) fn unlinked(Listing { mut reader, schemas, layout, .. }: Listing<'_>) -> LeftOut {
+    let mut found = LeftOut::new();
+    for own in &schemas {
+        if let Some(folder) = own.path().parent()
+            && layout.has_manifest(own.path())
+        {
+            found.insert(folder.to_owned(), format!("it has a {MANIFEST}, which is for `registrar apply`"));
+        } else if let Err(why) = reader.all_imports(own) {
+            found.insert(own.path().to_owned(), why.message);
+        }
+    }
+    found
+}
+
+/// Returns the files that every registry would refuse, and those that import one.
+pub(super) fn refused(graph: &mut Graph) -> LeftOut {
+    graph.refuse_shared_subjects();
+    let mut units: Vec<_> = graph.units.iter().collect();
+    units.sort_by_key(|unit| unit.depth);
+    let mut found = LeftOut::new();
+    for unit in units {
+        let mut imports = unit.imports.iter().map(|(_, to)| &graph.units[*to].schema.own);
+        let why = match imports.find(|one| found.contains_key(one.path())) {
+            Some(import) => Some(format!("it uses {}, which is left out", import.label)),
+            None => fault_of(unit),
+        };
+        found.extend(why.map(|why| (unit.schema.own.path().to_owned(), why)));
+    }
+    found
+}
+
+fn fault_of(unit: &Unit) -> Option<String> {
+    if let Some(finding) = unit.fault.as_ref().or(unit.missing_imports().as_ref()) {
+        return Some(finding.message.clone());
+    }
+    unit.schema.validated().err().map(|why| format!("it is sample data or an invalid schema: {why}"))
+}

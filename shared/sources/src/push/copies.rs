@@ -1,0 +1,37 @@
+//! The files of other teams, of which a project has copies under `include`.
+
+use super::graph::Graph;
+use crate::search::Search;
+use crate::tree::real_path;
+use registrar_client::Error;
+use std::path::PathBuf;
+
+impl Graph {
+    /// Takes the project's settings from the copies. A folder of `include` has copies if a file outside it imports from it, since
+    /// `include` may also name where the project's own import paths begin. `imports` has those of files outside the graph.
+    pub(super) fn mark_copies(&mut self, search: &Search, mut imports: Vec<(PathBuf, usize)>) -> Result<(), Error> {
+        for unit in &self.units {
+            imports.extend(unit.imports.iter().map(|(_, to)| (unit.schema.own.path().to_owned(), *to)));
+        }
+        for folder in search.include.iter().chain(search.project.include()) {
+            let folder = real_path(folder)?;
+            if !imports
+                .iter()
+                .any(|(user, to)| !user.starts_with(&folder) && self.units[*to].schema.own.path().starts_with(&folder))
+            {
+                continue;
+            }
+            for unit in &mut self.units {
+                let file = unit.schema.own.path();
+                let is_own =
+                    search.project.roots().iter().any(|root| root.starts_with(&folder) && file.starts_with(root));
+                if file.starts_with(&folder) && !is_own {
+                    unit.is_copy = true;
+                    let settings = &mut unit.settings;
+                    (settings.level, settings.policy, settings.metadata, settings.rules) = (None, None, None, None);
+                }
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,133 @@
+//! The earlier versions that a git revision has: it is read, its files are paired with the new ones, and then their history is read.
+
+use super::history::{Comparison, Histories, Purpose};
+use super::pairing::FormerKeys;
+use super::past::read_history;
+use super::succession::{Change, Succession, successions};
+use crate::git::Repository;
+use crate::search::{Entry, Key, SchemaSet, Search};
+use crate::subjects::record_of;
+use crate::text::LinkedSchema;
+use crate::tree::real_path;
+use registrar_client::{Error, ErrorKind, Reporter};
+use std::path::PathBuf;
+
+/// A revision to compare with.
+pub struct Revision<'a> {
+    /// Its name.
+    pub name: &'a str,
+    /// The paths of the command.
+    pub paths: &'a [PathBuf],
+    /// The old and the new path of each file that the user calls moved.
+    pub renamed: &'a [(PathBuf, PathBuf)],
+    /// The files that the user calls new.
+    pub added: &'a [PathBuf],
+}
+
+impl Revision<'_> {
+    /// `new` must be what [`SchemaSet::absorb`] has made of the paths.
+    pub fn histories(
+        &self,
+        search: &Search,
+        mut new: SchemaSet,
+        purpose: Purpose,
+        reporter: &'static dyn Reporter,
+    ) -> Result<Histories, Error> {
+        let mut former = self.named_pairs(&new)?;
+        let repository = self.repository()?;
+        let (mut old, change) = self.read(search, &repository, &new)?;
+        match successions(search, (&repository, self.name), self.paths, change) {
+            Ok(all) => all.into_iter().for_each(|one| follow(one, [&mut new, &mut old], &mut former, purpose)),
+            // The revision cannot be repaired, and could not be pushed.
+            Err(why) => reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name)),
+        }
+        let paired = self.pair(Comparison::new(new, former, purpose, reporter), &old)?;
+        read_history(search, (&repository, self.name), self.paths, paired)
+    }
+
+    fn named_pairs(&self, new: &SchemaSet) -> Result<FormerKeys, Error> {
+        let mut former = FormerKeys::new();
+        for (file, old) in
+            self.renamed.iter().map(|(old, new)| (new, Some(old))).chain(self.added.iter().map(|new| (new, None)))
+        {
+            let real = real_path(file)?;
+            let old = old.map(|old| real_path(old)).transpose()?;
+            let keys: Vec<_> = new.asked().map(|(key, _)| key).filter(|(path, _)| *path == real).collect();
+            if keys.is_empty() {
+                return Err(ErrorKind::Usage.because(format!("{} is not among the schemas", file.display())));
+            }
+            for key in keys {
+                former.entry(key.clone()).or_default().extend(old.clone().map(|old| (old, key.1.clone())));
+            }
+        }
+        Ok(former)
+    }
+
+    fn repository(&self) -> Result<Repository, Error> {
+        let real = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
+        let repository = Repository::around(real.first().ok_or("there is no path")?)?;
+        if let Some(path) = real.iter().find(|path| !path.starts_with(&repository.top)) {
+            return Err(format!("{} is outside the repository {}", path.display(), repository.top.display()).into());
+        }
+        Ok(repository)
+    }
+
+    fn read(&self, search: &Search, repository: &Repository, new: &SchemaSet) -> Result<(SchemaSet, Change), Error> {
+        let mut old = search.all_at(repository, self.name, self.paths, None)?;
+        new.asked().try_for_each(|((file, _), _)| repository.check_fetched(file))?;
+        let change = change_between(&old, new);
+        if change == Change::NewFiles {
+            search.add_vanished(repository, self.name, &mut old)?;
+        }
+        Ok((old, change))
+    }
+
+    fn pair(&self, mut comparison: Comparison, old: &SchemaSet) -> Result<Comparison, Error> {
+        if let Some((file, _)) = comparison.former.values().flatten().find(|key| !old.entries.contains_key(key)) {
+            return Err(ErrorKind::Usage.because(format!("{} has no schema at {}", self.name, file.display())));
+        }
+        comparison.add(old);
+        for history in comparison.histories.values_mut() {
+            history.is_unchanged =
+                history.earlier.len() == 1 && comparison.purpose.sees_no_change(&history.earlier[0], &history.new);
+        }
+        Ok(comparison)
+    }
+}
+
+fn change_between(old: &SchemaSet, new: &SchemaSet) -> Change {
+    let imports_from_outside = new.imported.iter().any(|file| !new.entries.contains_key(&(file.clone(), None)));
+    let names = |one: &LinkedSchema| {
+        (record_of(one), one.own.links.needed.clone(), one.outline().ok().map(|all| all.namespace))
+    };
+    let reaches_further = |(key, Entry { schema: new, .. }): (&Key, &Entry)| {
+        let old = &old.entries[key].schema;
+        (imports_from_outside && old.imports != new.imports)
+            || (old.own.text != new.own.text && names(old) != names(new))
+    };
+    if new.asked().any(|(key, _)| !old.entries.contains_key(key)) {
+        Change::NewFiles
+    } else if new.asked().any(reaches_further) {
+        Change::Texts
+    } else {
+        Change::Local
+    }
+}
+
+/// Pairs a schema with the one that had its subject. An import from outside the paths is pushed too, so it is checked if it
+/// has changed, but it is not linted.
+fn follow(succession: Succession, [new, old]: [&mut SchemaSet; 2], former: &mut FormerKeys, purpose: Purpose) {
+    let Succession { new: after, old: before, settings } = succession;
+    let key = new.key_of(&after);
+    let old_key = old.key_of(&before);
+    if !new.entries.contains_key(&key) {
+        if purpose == Purpose::Lint || after.own.text == before.own.text {
+            return;
+        }
+        new.entries.insert(key.clone(), Entry { settings, ..Entry::of(after) });
+    }
+    old.entries.entry(old_key.clone()).or_insert(Entry { is_beside: true, ..Entry::of(before) });
+    if old_key != key {
+        former.entry(key).or_default().insert(old_key);
+    }
+}
