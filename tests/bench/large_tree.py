@@ -16,10 +16,12 @@ BUF = ROOT / "tests/buf/node_modules/.bin/buf"
 GOOGLEAPIS = Path(os.environ.get("REGISTRAR_SHARED") or ROOT.parent / "shared") / "real/googleapis"
 
 
-def seconds(folder: Path, program: str, words: str) -> float:
+def seconds(folder: Path, program: str, words: str, status: int = 0) -> float:
     before = os.times()
-    subprocess.run([program, *words.split()], cwd=folder, env={"PATH": os.environ["PATH"], "HOME": str(Path.home())}, check=True,
-                   stdout=subprocess.DEVNULL)
+    done = subprocess.run([program, *words.split()], cwd=folder, env={"PATH": os.environ["PATH"], "HOME": str(Path.home())},
+                          stdout=subprocess.DEVNULL)
+    if done.returncode != status:
+        sys.exit(f"{words} has ended with {done.returncode}")
     after = os.times()
     return after.children_user + after.children_system - before.children_user - before.children_system
 

@@ -24,6 +24,7 @@ type Order struct {
 }
 
 var passed, failed int
+var url = os.Args[1]
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -33,7 +34,7 @@ func must[T any](value T, err error) T {
 }
 
 // A new client each time, so that nothing comes from a cache.
-func client() sr.Client { return must(sr.NewClient(sr.NewConfig(os.Args[1]))) }
+func client() sr.Client { return must(sr.NewClient(sr.NewConfig(url))) }
 
 func check(name string, step func() bool) {
 	defer func() {
@@ -48,12 +49,7 @@ func check(name string, step func() bool) {
 	passed++
 }
 
-func trip(format, topic string, sent any, how string) bool {
-	config := serde.SerializerConfig{AutoRegisterSchemas: how == "register" || how == "header" || how == "normalize",
-		UseSchemaID: -1, UseLatestVersion: how == "latest", NormalizeSchemas: how == "normalize"}
-	var writer serde.Serializer
-	var reader serde.Deserializer
-	var base *serde.BaseSerializer
+func serdes(format string, config serde.SerializerConfig) (writer serde.Serializer, base *serde.BaseSerializer, reader serde.Deserializer) {
 	switch format {
 	case "avro":
 		s := must(avro.NewSerializer(client(), serde.ValueSerde, &avro.SerializerConfig{SerializerConfig: config}))
@@ -65,6 +61,13 @@ func trip(format, topic string, sent any, how string) bool {
 		s := must(protobuf.NewSerializer(client(), serde.ValueSerde, &protobuf.SerializerConfig{SerializerConfig: config}))
 		writer, base, reader = s, &s.BaseSerializer, must(protobuf.NewDeserializer(client(), serde.ValueSerde, protobuf.NewDeserializerConfig()))
 	}
+	return
+}
+
+func trip(format, topic string, sent any, how string) bool {
+	config := serde.SerializerConfig{AutoRegisterSchemas: how == "register" || how == "header" || how == "normalize",
+		UseSchemaID: -1, UseLatestVersion: how == "latest", NormalizeSchemas: how == "normalize"}
+	writer, base, reader := serdes(format, config)
 	if how == "header" {
 		base.SchemaIDSerializer = serde.HeaderSchemaIDSerializer
 	}
@@ -100,6 +103,11 @@ func fetch(withoutRetries bool) {
 func main() {
 	if os.Args[1] == "fetch" {
 		fetch(os.Args[len(os.Args)-1] == "MaxRetries=0")
+		return
+	}
+	if os.Args[1] == "loop" {
+		url = os.Args[3]
+		loop(os.Args[2], os.Args[4])
 		return
 	}
 	order := &Order{1, []Line{{"a"}}}
