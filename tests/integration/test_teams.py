@@ -52,7 +52,7 @@ def test_the_settings_of_a_project_spare_its_copies(keys, tmp_path):
     assert "changes: 1," in said(keys["orders"].run("push"))
     assert "changes: 0," in said(keys["admin"].run("push"))
     assert keys["admin"].get("/config/orders-value")["compatibilityLevel"] == "FULL"
-    write(tmp_path, {"vendor/shared/money.proto": MONEY + "message Tax {}"})
+    write(tmp_path, {"vendor/shared/money.proto": MONEY + "message Rate {} message Tax {}"})
     assert "developer=shared/money.proto" in said(keys["orders"].run("push"), 5)
 
 
