@@ -5,6 +5,7 @@ auto-registration on and off. Any other step is such a message, which the client
 """
 import json
 import os
+import re
 import sys
 from pathlib import Path
 
@@ -41,7 +42,7 @@ DOCUMENT = {"$ref": "#/$defs/Line", "$schema": "https://json-schema.org/draft/20
 FILES = {"avro": {"line.avsc": json.dumps(record("Line", Sku="string"))}, "json": {"line.json": json.dumps(DOCUMENT)},
          "protobuf": {"shop/line.proto": LINE, "shop/money.proto": MONEY}}
 EDITS = {"avro": ("}]", '}, {"name": "note", "type": "int", "default": 0}]'),
-         "json": ('"properties": {', '"properties": {"note": {"type": "integer"}, '), "protobuf": ("reserved", "int32 note = 8; reserved")}
+         "json": ('"properties": {', '"properties": {"note": {"type": "integer"}, '), "protobuf": ("oneof", "int32 note = 8; oneof")}
 CLIENTS = {
     **{f"python-{name}": [sys.executable, HERE / "client.py"] for name in FILES},
     **{f"golang-{name}": [TARGET / "clients-go-confluent", "loop"] for name in FILES},
@@ -56,7 +57,10 @@ CLIENTS = {
 def test_a_producer_does_not_block_a_push(tmp_path, name, step):
     language = name.split("-")[1]
     file, text = next(iter(FILES[language].items()))
-    write(tmp_path, {**FILES[language], "registrar.toml": 'roots = ["."]\n[[subjects]]\nfiles = "line.*"\ntopic = "lines"'})
+    if name == "java-protobuf":
+        # Release 5.5 widens reserved ranges and drops options, which is more than a spelling. It also wants a subject for a well-known file.
+        text = re.sub(r".*(reserved|go_package|google).*\n", "", text)
+    write(tmp_path, {**FILES[language], file: text, "registrar.toml": 'roots = ["."]\n[[subjects]]\nfiles = "line.*"\ntopic = "lines"'})
     if language == "protobuf":
         protoc(tmp_path, "--include_imports", "--descriptor_set_out=descriptors", "--python_out=.")
     with Serve(*ANY_PORT, env={"REGISTRAR_OLD_CLIENTS": json.dumps(name == "java-protobuf")}) as server:
