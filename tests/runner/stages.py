@@ -152,7 +152,7 @@ def with_program() -> list[Stage]:
         Stage("image", ["python tests/install/image.py"], needs=PROGRAM),
         Stage("lambda", ["python tests/lambda/watch.py"], needs=[*PROGRAM, "sam"], core=True),
         Stage("emulator", sample=[f"{PYTEST} tests/emulator -m 'not long'"], long=[f"{PYTEST} tests/emulator"],
-              tools=["python-ministack"], needs=[*PROGRAM, "sam"]),
+              tools=["python-ministack", "python-awscli"], needs=[*PROGRAM, "sam"]),
         Stage("hostile", sample=["python tests/serve/hostile/run.py --untimed 'wrong types' numbers paths framing"],
               long=["python tests/serve/hostile/run.py"], needs=PROGRAM, timed=True),
         Stage("browser", ["python tests/browser/run.py tour mouse defences"], tools=["chromium", "node-browser", "curl"], needs=PROGRAM,
@@ -175,7 +175,8 @@ def test_programs() -> list[Stage]:
         Stage("crowd", [proof("registrar-crowd", '${REGISTRAR_CROWD:+"$REGISTRAR_CROWD"}')], needs=PROOFS, core=True,
               long=[f"REGISTRAR_CROWD_{size} {proof('registrar-crowd', 'a_fleet')}" for size in ("START_SECONDS=60", "FLEETS=10")]),
         # Prints the tables of docs/reference/cost.md, and fails if that page has others.
-        Stage("cost", [f"{RUST} run registrar-faults/units | python3 tests/bench/cost.py"], needs=PROOFS),
+        Stage("cost", [f"{RUST} run registrar-faults/units | python3 tests/bench/cost.py"], needs=PROOFS,
+              sample=[f"REGISTRAR_LONG=1 {proof('registrar-faults', 'access_budget::')}"]),
         Stage("fuzz", [proof("registrar-fuzzing")], needs=PROOFS, core=True),
         Stage("races", [proof("registrar-races")], needs=PROOFS, core=True),
         Stage("faults", [proof("registrar-faults")], needs=PROOFS, core=True),

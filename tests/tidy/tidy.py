@@ -18,7 +18,7 @@ MAX_LINES = 500
 
 TOP_LEVEL = {
     "Cargo.toml", "Cargo.lock", "README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", "template.yaml",
-    "clippy.toml", "deny.toml", "rustfmt.toml", "samconfig.toml", "cli", "functions", "shared", "infra", "tests", "docs",
+    "CargoLambda.toml", "clippy.toml", "deny.toml", "rustfmt.toml", "samconfig.toml", "cli", "functions", "shared", "infra", "tests", "docs",
 }
 
 # The directions of dependencies among our own crates, tests left aside: a crate may use only the crates on its line.
@@ -258,13 +258,16 @@ def check_dependencies_are_explained(meta):
 
 
 # The files with error texts, and strings in them that are not error texts.
-ERROR_TEXTS = ["shared/http/src/endpoints/errors.rs", "shared/http/src/endpoints/drafts/errors.rs", "shared/http/src/endpoints/common/timeout.rs", "shared/model/src/rules.rs"]
+ERROR_TEXTS = ["shared/http/src/endpoints/errors.rs", "shared/registry/src/drafts/error.rs", "shared/http/src/endpoints/common/timeout.rs", "shared/model/src/rules.rs"]
 ERROR_TEXTS.append("shared/http/src/endpoints/states/errors.rs")
-ERROR_TEXTS.append("shared/http/src/endpoints/exporters/errors.rs")
-ERROR_TEXTS.append("shared/http/src/endpoints/key_registry/errors.rs")
-ERROR_TEXTS.append("shared/http/src/endpoints/content_rules/errors.rs")
+ERROR_TEXTS.append("shared/registry/src/exporters/mod.rs")
+ERROR_TEXTS.append("shared/registry/src/key_registry/error.rs")
+ERROR_TEXTS.append("shared/registry/src/content_rules/error.rs")
 ERROR_TEXTS.append("shared/http/src/endpoints/changes/errors.rs")
+ERROR_TEXTS += ["shared/registry/src/error_text.rs", "shared/store/src/feed/log.rs"]
 NO_ERROR_TEXTS = {"answering the request", "an alias of {} was not followed", "a held request did not start again with {}"}
+NO_ERROR_TEXTS |= {"There is no context {}", "There is no such API key", "The response would be longer than {} bytes"}
+NO_ERROR_TEXTS |= {"wait for the feed", "the last changes of the feed are not visible yet"}
 
 
 def rust_strings(text):

@@ -45,10 +45,8 @@ impl fmt::Display for ContentRuleError {
             }
             Self::Broken(subject, violations) => {
                 let details = violations.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-                write!(
-                    f,
-                    "Schema being registered breaks content rules for subject \"{subject}\", details: [{details}]"
-                )
+                let details = format!("[{details}]");
+                write!(f, "Schema being registered breaks content rules for subject \"{subject}\", details: {details}")
             }
         }
     }

@@ -1,4 +1,4 @@
-//! A table in which nothing is found and every write succeeds, so that inputs do not depend on each other.
+//! A table in which only the layout item is found and every write succeeds, so that inputs do not depend on each other.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -7,7 +7,7 @@ use registrar_harness::instant_runtime;
 use registrar_store::table::{
     self, Address, Consistency, Found, Item, Operation, Outcome, Page, Range, Table, Transaction, Write,
 };
-use registrar_store::{Entropy, Runtime, Store};
+use registrar_store::{Entropy, Key, LAYOUT, Runtime, Store};
 
 /// Answers every call, and records the items it names.
 #[derive(Clone, Debug, Default)]
@@ -48,6 +48,13 @@ impl Nothing {
     }
 }
 
+/// Without that item, no id is drawn.
+fn found_at(address: &Address) -> Found {
+    (*address == Key::Layout.address())
+        .then(|| Item::new(&address.sk, [("layout", table::Value::Number(LAYOUT.into()))]))
+        .into()
+}
+
 fn keys(address: &Address) -> [&String; 2] {
     [&address.pk, &address.sk]
 }
@@ -57,7 +64,7 @@ impl Table for Nothing {
         self.answer(
             Operation::reading(addresses),
             addresses.iter().flat_map(keys),
-            vec![Found::Absent; addresses.len()],
+            addresses.iter().map(found_at).collect(),
         )
     }
 

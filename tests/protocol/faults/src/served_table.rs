@@ -60,25 +60,28 @@ impl Answer {
 impl ServedTable {
     /// Makes a table that has only the keys.
     pub(crate) async fn empty(kind: TestTable, caller: Caller) -> Self {
-        let table = Self::seeded(kind, caller, 1).await;
+        let table = Self::seeded(kind, caller, 1, None).await;
         caller.create_keys(&table.at).await;
         table.at.faults.reset();
         table
     }
 
-    async fn seeded(kind: TestTable, caller: Caller, seed: u64) -> Self {
+    async fn seeded(kind: TestTable, caller: Caller, seed: u64, contents: Option<&Contents>) -> Self {
         let time = Time::default();
-        let at = kind.registry(time.runtime(seed)).await;
+        let at = kind.not_made(time.runtime(seed));
+        at.store.create_table().await.unwrap();
+        // Before the start, since a process refuses a table that turns into another one.
+        for ((pk, _), item) in contents.into_iter().flat_map(Contents::items) {
+            assert!(at.put_item(pk, item).await);
+        }
+        let at = at.started().await;
         let service = service(at.registry_with(settings()), caller.options());
         Self { at, time, caller, service }
     }
 
     /// Makes a table with these contents.
     pub(crate) async fn with(kind: TestTable, caller: Caller, contents: &Contents) -> Self {
-        let table = Self::seeded(kind, caller, 3).await;
-        for ((pk, _), item) in contents.items() {
-            assert!(table.at.put_item(pk, item).await);
-        }
+        let table = Self::seeded(kind, caller, 3, Some(contents)).await;
         caller.meet(&table.service, &table.at).await;
         table.at.faults.reset();
         table

@@ -36,7 +36,8 @@ impl InMemory {
     }
 
     /// After the first start: the table exists, and the meter is at zero.
-    pub(crate) async fn started(self) -> Self {
+    #[must_use]
+    pub async fn started(self) -> Self {
         self.store.create_table().await.unwrap();
         self.store.check_layout(true).await.unwrap();
         self.meter.take();

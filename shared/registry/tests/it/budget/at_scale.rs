@@ -28,7 +28,7 @@ async fn users(bench: &mut Bench) {
         register(&registry, &format!("s{n:03}"), record(0)).await.unwrap();
     }
     bench
-        .row("register the 1,000th user of a content", budget(4, 6.0, 17.0), register(&registry, "s999", record(0)))
+        .row("register the 1,000th user of a content", budget(4, 7.0, 17.0), register(&registry, "s999", record(0)))
         .await
         .unwrap();
     let query = IdQuery::default();
@@ -87,7 +87,7 @@ async fn referrers(bench: &mut Bench) {
     for n in 1..200 {
         post(n, 1).await;
     }
-    bench.row("register the 200th referrer of a version", budget(9, 9.0, 28.0), post(200, 1)).await;
+    bench.row("register the 200th referrer of a version", budget(9, 10.0, 28.0), post(200, 1)).await;
     bench
         .row("10 of 200 referrers", budget(3, 25.0, 0.0), registry.referenced_by(&target, number(1), false, &TEN))
         .await
@@ -100,8 +100,8 @@ async fn referrers(bench: &mut Bench) {
         )
         .await
         .unwrap_err();
-    bench.row("register with 40 references", budget(12, 87.0, 145.0), post(201, 40)).await;
-    bench.row("register with 1,000 references", budget(127, 2_008.0, 3_057.0), post(202, 1_000)).await;
+    bench.row("register with 40 references", budget(12, 88.0, 145.0), post(201, 40)).await;
+    bench.row("register with 1,000 references", budget(127, 2_009.0, 3_057.0), post(202, 1_000)).await;
     for (name, budget, holder) in [
         ("delete a subject with 40 references permanently", budget(8, 7.0, 114.0), subject("h201")),
         ("delete a subject with 1,000 references permanently", budget(34, 9.0, 2_128.0), subject("h202")),
@@ -129,7 +129,7 @@ async fn import_over_a_target(bench: &mut Bench) {
 async fn large(bench: &mut Bench) {
     let (registry, query) = (bench.at.registry.clone(), IdQuery::default());
     let new = bench
-        .row("register 1 MB, in chunks", budget(6, 6.0, 759.0), register(&registry, "large", record_of(1_000_000, 1)))
+        .row("register 1 MB, in chunks", budget(6, 7.0, 759.0), register(&registry, "large", record_of(1_000_000, 1)))
         .await
         .unwrap();
     bench.row("GET the text of 1 MB by id", budget(2, 94.0, 0.0), registry.text_by_id(new.id, &query)).await.unwrap();

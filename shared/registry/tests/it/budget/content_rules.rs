@@ -16,7 +16,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     let mut bench = Bench::new(table).await;
     let (registry, s) = (bench.at.registry.clone(), subject("s"));
     register(&registry, "s", text(0)).await.unwrap();
-    let (new, known) = (budget(4, 6.0, 20.0), budget(1, 3.0, 0.0));
+    let (new, known) = (budget(4, 7.0, 20.0), budget(1, 3.0, 0.0));
     bench.row("register version 2, no content rule", new, register(&registry, "s", text(1))).await.unwrap();
 
     let small = rule("small", ContentRuleType::MaxSize, r#"{"max_bytes":2000}"#);
@@ -28,9 +28,9 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     bench.row("register version 3 under a content rule", new, register(&registry, "s", text(2))).await.unwrap();
     bench.row("register again under a content rule", known, register(&registry, "s", text(2))).await.unwrap();
     let refused = register(&registry, "s", registrar_harness::schemas::record_of(3_000, 0));
-    bench.row("register, refused by a content rule", budget(3, 8.0, 0.0), refused).await.unwrap_err();
+    bench.row("register, refused by a content rule", budget(3, 9.0, 0.0), refused).await.unwrap_err();
     let tried = Box::pin(registry.validate(&s, request(text(3)), RegisterOptions::default()));
-    bench.row("validate a new schema", budget(4, 9.0, 0.0), tried).await.unwrap().outcome.unwrap();
+    bench.row("validate a new schema", budget(4, 10.0, 0.0), tried).await.unwrap().outcome.unwrap();
     let checked = Box::pin(registry.check_all(&s, request(text(3)), CheckOptions::default()));
     bench.row("check compatibility under a content rule", budget(3, 5.0, 0.0), checked).await.unwrap();
 

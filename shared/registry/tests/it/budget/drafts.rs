@@ -25,7 +25,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     assert_eq!(all.await.unwrap().items.len(), 3);
     bench.row("GET draft", budget(1, 3.0, 0.0), registry.draft(&s, new)).await.unwrap();
     bench.row("discard a draft", budget(2, 3.0, 10.0), registry.discard_draft(&s, unwanted)).await.unwrap();
-    let approved = bench.row("approve a draft", budget(5, 10.0, 26.0), registry.approve_draft(&s, new, &options)).await;
+    let approved = bench.row("approve a draft", budget(5, 11.0, 26.0), registry.approve_draft(&s, new, &options)).await;
     assert!(approved.unwrap().is_new);
     let approved = registry.approve_draft(&s, known, &options);
     assert!(!bench.row("approve a draft that a version has", budget(3, 7.0, 10.0), approved).await.unwrap().is_new);

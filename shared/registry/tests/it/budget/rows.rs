@@ -138,14 +138,14 @@ async fn registrations(table: TestTable) -> Vec<Row> {
     let registry = bench.at.registry.clone();
     register(&registry, "other", text(900)).await.unwrap();
 
-    let first = budget(4, 5.0, 22.0);
+    let first = budget(4, 6.0, 22.0);
     let made = bench.row("register first version, new content", first, register(&registry, "s", text(0))).await;
     assert_eq!(made.unwrap().version.get(), 1);
     let known = register(&registry, "t", text(0));
-    let known = bench.row("register first version, content known elsewhere", budget(4, 6.0, 19.0), known).await;
+    let known = bench.row("register first version, content known elsewhere", budget(4, 7.0, 19.0), known).await;
     assert_eq!(known.unwrap().id.get(), 2);
 
-    let next = budget(4, 6.0, 20.0);
+    let next = budget(4, 7.0, 20.0);
     for i in 1..=2 {
         let label = format!("register version {}, BACKWARD, new content", i + 1);
         let made = bench.row(&label, next, register(&registry, "s", text(i))).await.unwrap();
@@ -186,7 +186,7 @@ async fn data_contracts(table: TestTable) -> Vec<Row> {
 
     let first = registry.register(&name, asked(0, 1), &options);
     let label = "register first version, its number asked for";
-    let first = bench.row(label, budget(4, 5.0, 22.0), first).await.unwrap();
+    let first = bench.row(label, budget(4, 6.0, 22.0), first).await.unwrap();
     assert_eq!(
         first
             .content
@@ -205,7 +205,7 @@ async fn data_contracts(table: TestTable) -> Vec<Row> {
     assert_eq!(found.version.get(), 1);
     let next = registry.register(&name, asked(0, 2), &options);
     let label = "register version 2 of the same text, its number asked for";
-    let next = bench.row(label, budget(5, 9.0, 20.0), next).await.unwrap();
+    let next = bench.row(label, budget(5, 11.0, 20.0), next).await.unwrap();
     assert_eq!(next.version.get(), 2);
     let again = register(&registry, "s", text(0));
     let label = "register, already there under two numbers";
@@ -213,11 +213,11 @@ async fn data_contracts(table: TestTable) -> Vec<Row> {
     assert_eq!(again.version.get(), 2);
     let next = register(&registry, "s", text(1));
     let label = "register version 3, metadata of version 2 taken over";
-    let next = bench.row(label, budget(5, 9.0, 20.0), next).await.unwrap();
+    let next = bench.row(label, budget(5, 11.0, 20.0), next).await.unwrap();
     assert_eq!(next.version.get(), 3);
     let tagged = TagRequest::default();
     let tagged = registry.tag_version(&name, number(3), tagged);
-    let tagged = bench.row("tag a version", budget(7, 13.0, 20.0), tagged).await.unwrap();
+    let tagged = bench.row("tag a version", budget(7, 15.0, 20.0), tagged).await.unwrap();
     assert_eq!(tagged.version.get(), 4);
 
     let metadata = Metadata { properties: [("k".into(), "v".to_owned())].into(), ..Metadata::default() };
@@ -225,14 +225,14 @@ async fn data_contracts(table: TestTable) -> Vec<Row> {
     registry.set_config(None, update).await.unwrap();
     let first = register(&registry, "t", text(2));
     let label = "register first version, metadata by configuration";
-    bench.row(label, budget(4, 5.0, 22.0), first).await.unwrap();
+    bench.row(label, budget(4, 6.0, 22.0), first).await.unwrap();
     let again = register(&registry, "t", text(2));
     let label = "register, already there, metadata by configuration";
-    let again = bench.row(label, budget(3, 9.0, 0.0), again).await.unwrap();
+    let again = bench.row(label, budget(3, 11.0, 0.0), again).await.unwrap();
     assert_eq!(again.version.get(), 1);
     let next = register(&registry, "t", text(3));
     let label = "register version 2, metadata by configuration";
-    bench.row(label, budget(5, 9.0, 20.0), next).await.unwrap();
+    bench.row(label, budget(5, 11.0, 20.0), next).await.unwrap();
     bench.rows
 }
 
@@ -242,9 +242,9 @@ async fn another_scope(table: TestTable) -> Vec<Row> {
     let registry = bench.at.registry.clone();
     let name = ":.ctx:s";
     let first = register(&registry, name, text(0));
-    bench.row("in a new context: register first version, new content", budget(4, 6.0, 27.0), first).await.unwrap();
+    bench.row("in a new context: register first version, new content", budget(4, 7.0, 27.0), first).await.unwrap();
     let next = register(&registry, name, text(1));
-    bench.row("in a context: register version 2, BACKWARD", budget(4, 7.0, 22.0), next).await.unwrap();
+    bench.row("in a context: register version 2, BACKWARD", budget(4, 8.0, 22.0), next).await.unwrap();
     let again = register(&registry, name, text(1));
     bench.row("in a context: register, already there", budget(1, 4.0, 0.0), again).await.unwrap();
     let subject = subject(name);
@@ -253,10 +253,10 @@ async fn another_scope(table: TestTable) -> Vec<Row> {
     bench.row("in a context: lookup", budget(1, 4.0, 0.0), lookup).await.unwrap();
     let other = register(&registry, ":.ctx:t", text(2));
     let label = "in a known context: register first version, new content";
-    bench.row(label, budget(4, 6.0, 26.0), other).await.unwrap();
+    bench.row(label, budget(4, 7.0, 26.0), other).await.unwrap();
     let known = register(&registry, ":.ctx:u", text(2));
     let label = "in a known context: register first version, content known elsewhere";
-    bench.row(label, budget(5, 7.0, 23.0), known).await.unwrap();
+    bench.row(label, budget(5, 8.0, 23.0), known).await.unwrap();
     bench.rows
 }
 
@@ -379,7 +379,7 @@ async fn associations(table: TestTable) -> Vec<Row> {
     let strong = association("u", "value", None, Some(text(1)));
     // Everything is checked before the schema is registered, so the registration reads it a second time.
     let label = "associate a topic with its first schema";
-    bench.row(label, budget(14, 24.0, 44.0), associate(&registry, &strong)).await.unwrap();
+    bench.row(label, budget(14, 26.0, 44.0), associate(&registry, &strong)).await.unwrap();
     assert_eq!(registry.versions(&subject(&own_subject("u")), VersionFilter::default()).await.unwrap(), [1]);
     let gone = registry.delete_associations("u", &[], None, true, false);
     bench.row("delete an association and its subject", budget(8, 8.0, 46.0), gone).await.unwrap();

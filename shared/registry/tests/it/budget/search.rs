@@ -40,6 +40,6 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     // The first one notes that hints are missing.
     register(&off, "first", text(1)).await.unwrap();
     let name = "register first version, new content, search off";
-    bench.row(name, budget(4, 6.0, 21.0), register(&off, "t", text(0))).await.unwrap();
+    bench.row(name, budget(4, 7.0, 21.0), register(&off, "t", text(0))).await.unwrap();
     bench.rows
 }

@@ -29,7 +29,7 @@ async fn imports(table: TestTable) -> Vec<Row> {
     let options = RegisterOptions::default();
     for (label, id, version, number) in [("import a first version", 7, 3, 3), ("import an earlier version", 9, 1, 1)] {
         let import = SchemaRequest { id: SchemaId::new(id), version, ..request(text(number)) };
-        let made = bench.row(label, budget(4, 8.0, 22.0), registry.register(&s, import, &options)).await.unwrap();
+        let made = bench.row(label, budget(4, 9.0, 22.0), registry.register(&s, import, &options)).await.unwrap();
         assert_eq!(i64::from(made.id.get()), id);
     }
     let again = SchemaRequest { id: SchemaId::new(7), version: 3, ..request(text(3)) };
@@ -49,7 +49,7 @@ async fn reads(table: TestTable) -> Vec<Row> {
     let tagged = SchemaRequest { tags, ..request(text(2)) };
     let options_of_register = RegisterOptions::default();
     let made = registry.register(&s, tagged, &options_of_register);
-    bench.row("register version 3, tags taken over", budget(6, 10.0, 20.0), made).await.unwrap();
+    bench.row("register version 3, tags taken over", budget(6, 11.0, 20.0), made).await.unwrap();
     let found = registry.latest_with_metadata(&s, &[], &options);
     bench.row("GET the latest with metadata, none has any", budget(2, 2.0, 0.0), found).await.unwrap_err();
     let query = IdQuery { fetch_max_id: true, ..IdQuery::default() };

@@ -78,11 +78,11 @@ async fn texts(registry: &Registry) -> Texts {
 }
 
 async fn table_with(items: &Items) -> InMemory {
-    let at = TestTable::Embedded.registry(instant_runtime(2)).await;
+    let at = TestTable::Embedded.not_made(instant_runtime(2));
     for ((pk, _), item) in items {
         assert!(at.put_item(pk, item).await);
     }
-    at
+    at.started().await
 }
 
 fn is_reported(repair: &Repair, (context, id): &(String, u32)) -> bool {

@@ -6,12 +6,14 @@ use std::process::ExitCode;
 
 use registrar_faults::{Caller, Row, print, rows};
 use registrar_harness::TestTable::{DynamoDb, Embedded};
-use registrar_harness::Usage;
+use registrar_harness::{Usage, is_long_run};
 
 /// Two items of up to 1 KB, in a transaction.
 const EVENT_UNITS: f64 = 4.0;
 /// One copy of the key and one of the epoch.
 const ACCESS_UNITS: f64 = 2.0;
+/// The sample has one of this many operations. The stage `cost` measures all.
+const SAMPLE: usize = 12;
 const PUBLIC: [&str; 3] = ["/live", "/health", "/ready"];
 
 #[tokio::test]
@@ -19,6 +21,7 @@ async fn keys_and_audit_cost_what_the_manual_says() -> ExitCode {
     let mut rows = rows().unwrap();
     rows.retain(|row| row.is_measured() && row.caller == Caller::Anonymous);
     rows.retain(Row::is_chosen);
+    let rows: Vec<_> = rows.into_iter().step_by(if is_long_run() { 1 } else { SAMPLE }).collect();
     let mut wrong = 0;
     for row in &rows {
         for (what, added, budget) in Box::pin(additions(row)).await {
