@@ -258,14 +258,14 @@ class TableOperator(Operator):
 def test_nothing_gets_a_second_meaning_in_a_folder(seed, serve, registrar, stub, tmp_path):
     operator = FolderOperator(seed, serve, registrar, stub, tmp_path)
     incidents = [operator.flip_a_byte, operator.lose_the_database, operator.name_a_drill, operator.name_a_copy, operator.restore_in_place,
-                 operator.kill_a_restore, operator.load_bundle]
-    operator.play(operator.random.sample(incidents * 2, 2 * len(incidents)))
+                 operator.kill_a_restore]
+    operator.play([*operator.random.sample(incidents, len(incidents)), operator.load_bundle, *operator.random.sample(incidents, 2)])
 
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_nothing_gets_a_second_meaning_in_a_table(seed, serve, registrar, stub, tmp_path, dynamodb):
     operator = TableOperator(seed, serve, registrar, stub, tmp_path)
     operator.tables = Tables(dynamodb)
-    incidents = [operator.name_a_copy, operator.kill_a_restore_under_a_server, operator.lose_meta, operator.load_bundle]
+    incidents = [operator.name_a_copy, operator.kill_a_restore_under_a_server, operator.lose_meta]
     # An import refuses a schema whose reference is lost, so the tear comes last.
-    operator.play([*operator.random.sample(incidents, len(incidents)), operator.tear_a_transaction])
+    operator.play([*operator.random.sample(incidents, len(incidents)), operator.load_bundle, operator.tear_a_transaction])

@@ -1,6 +1,7 @@
 """No restore or repair lets a lost id be assigned again."""
 import base64
 import json
+from pathlib import Path
 
 import boto3
 import pytest
@@ -144,6 +145,17 @@ def test_a_restored_drill_is_no_successor(registrar):
     assert done.returncode == 1 and "--first-id" in done.stderr, done
 
 
+@pytest.mark.usefixtures("lost")
+@pytest.mark.parametrize("harm", [Path.unlink, lambda log: log.write_bytes(b""), lambda log: log.write_bytes(bytes(log.stat().st_size))])
+def test_a_log_that_is_gone_is_refused(serve, registrar, tmp_path, harm):
+    server = serve("--data", tmp_path / "data")
+    Registry(server.url).register("a", schema(4))
+    server.kill()
+    harm(tmp_path / "data/items.db-wal")
+    for command in ("verify", "serve --listen 127.0.0.1:0"):
+        assert "--first-id" in registrar(*command.split(), "--data", "data").stderr
+
+
 def test_a_damaged_log_is_refused_and_the_advice_saves_what_precedes_it(serve, registrar, tmp_path):
     server, log = serve("--data", tmp_path / "data"), tmp_path / "data/items.db-wal"
     Registry(server.url).register("a", schema(1))
@@ -185,8 +197,11 @@ def test_a_running_server_gives_no_id_from_an_emptied_table_or_below_a_floor(ser
 
     registry.register("a", schema(1))
     assert "too low" in registrar("restore", *tables.flags(table), "--first-id", "500").stderr
+    tables.remove(table, [key for key in tables.items(table) if key[0] == "./N"])
+    assert "too low" in registrar("restore", *tables.flags(table), "--first-id", "1000").stderr
     tables.remove(table, tables.items(table))
     assert "--first-id" in refusal()
+    assert "--first-id" in registrar("upgrade", *tables.flags(table)).stdout and not tables.items(table)
     assert registrar("restore", *tables.flags(table), "--first-id", "1500").returncode == 0
     assert registry.register("a", schema(2))["id"] == 1500
     assert registrar("restore", *tables.flags(table), "--first-id", "5000").returncode == 0

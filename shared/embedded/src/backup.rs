@@ -40,8 +40,8 @@ impl RestoreCopy {
         if !accepts_damage {
             source.check_log()?;
         }
-        source.check_database()?;
         let is_cut_short = source.damage_of_log()?.is_some();
+        source.check_database()?;
         let db = reader(&source)?;
         if !Marker::Restoring.is_in(to) {
             refuse_files(to, "a restore")?;

@@ -27,7 +27,7 @@ impl DataDir {
     pub(crate) fn check_log(&self) -> Result<(), OpenError> {
         let Some(offset) = self.damage_of_log()? else { return Ok(()) };
         let why = format!(
-            "is damaged near byte {offset}, before writes that were acknowledged; `registrar restore FOLDER --data NEW --first-id ID` \
+            "is damaged or missing from about byte {offset}, before writes that were acknowledged; `registrar restore FOLDER --data NEW --first-id ID` \
              restores a backup, or what this folder has before the damage"
         );
         Err(OpenError::unusable(&self.log(), &why))

@@ -11,13 +11,14 @@ const HEADER_BYTES: usize = 32;
 const FRAME_HEADER_BYTES: usize = 24;
 /// Its lowest bit says whether checksums read the words as big-endian.
 const MAGIC: u32 = 0x377f_0682;
-/// `SQLite`'s default, with which every release has made its databases.
-const PAGE_BYTES: usize = 4_096;
 
 type Checksum = (u32, u32);
 
 /// Returns the offset of the damage that hides whole transactions, if the log has any.
 pub(crate) fn damage(log: &Path) -> io::Result<Option<usize>> {
+    if is_removed(log)? {
+        return Ok(Some(0));
+    }
     let scan = || match File::open(log) {
         Ok(file) => first_damage(BufReader::new(file)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
@@ -28,28 +29,43 @@ pub(crate) fn damage(log: &Path) -> io::Result<Option<usize>> {
     Ok((scan()? == Some(offset)).then_some(offset))
 }
 
+/// Whether the log is gone although its index, which a crash has left, counts frames that the database lacks.
+fn is_removed(log: &Path) -> io::Result<bool> {
+    let index = log.with_extension("db-shm");
+    if (log.try_exists()? && log.metadata()?.len() > 0) || !index.try_exists()? {
+        return Ok(false);
+    }
+    let mut header = [0; 100];
+    let is_whole = fill(&mut File::open(index)?, &mut header)?;
+    let [frames, copied] = [16, 96].map(|at| u32::from_ne_bytes(word(&header, at).to_be_bytes()));
+    Ok(is_whole && frames > copied)
+}
+
 fn first_damage(mut log: impl Read) -> io::Result<Option<usize>> {
     let mut header = [0; HEADER_BYTES];
     if !fill(&mut log, &mut header)? {
         return Ok(None);
     }
-    let names_big_endian = word(&header, 0) & 1 == 1;
-    let computed = checksum((0, 0), &header[..24], names_big_endian);
+    let is_big_endian = word(&header, 0) & 1 == 1;
+    let computed = checksum((0, 0), &header[..24], is_big_endian);
     let stored = (word(&header, 24), word(&header, 28));
-    let is_sound = word(&header, 0) & !1 == MAGIC && computed == stored && word(&header, 8) <= 1 << 16;
-    let is_big_endian = if is_sound { names_big_endian } else { cfg!(target_endian = "big") };
-    let mut frame = vec![0; FRAME_HEADER_BYTES + if is_sound { word(&header, 8) as usize } else { PAGE_BYTES }];
+    let page_bytes = word(&header, 8) as usize;
+    if word(&header, 0) & !1 != MAGIC || computed != stored || page_bytes > 1 << 16 {
+        // The header is synced before the first frame is written.
+        return Ok(fill(&mut log, &mut [0; FRAME_HEADER_BYTES])?.then_some(0));
+    }
+    let mut frame = vec![0; FRAME_HEADER_BYTES + page_bytes];
     // Either may be the damaged one: the bytes of the frame before, or the checksum that it stores.
     let mut before = [stored, computed];
-    let mut damaged = (!is_sound).then_some(0);
-    let mut has_ended = !is_sound;
+    let mut damaged = None;
+    let mut has_ended = false;
     let mut offset = HEADER_BYTES;
     while fill(&mut log, &mut frame)? {
         let sum =
             |start| checksum(checksum(start, &frame[..8], is_big_endian), &frame[FRAME_HEADER_BYTES..], is_big_endian);
         let stored = (word(&frame, 16), word(&frame, 20));
         // Frames with other salts are left from before the last checkpoint.
-        let is_current = !is_sound || frame[8..16] == header[16..24];
+        let is_current = frame[8..16] == header[16..24];
         let computed = if is_current { sum(before[0]) } else { stored };
         let is_valid = is_current && (computed == stored || sum(before[1]) == stored);
         let commits = word(&frame, 4) != 0;
@@ -90,6 +106,8 @@ fn checksum((mut first, mut second): Checksum, bytes: &[u8], is_big_endian: bool
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const PAGE_BYTES: usize = 4_096;
 
     /// A log that `SQLite` has written, and the offset of its last transaction.
     fn written(name: &str) -> (Vec<u8>, usize) {

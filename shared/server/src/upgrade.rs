@@ -18,6 +18,12 @@ pub async fn upgrade(place: &DataPlace, report: impl Fn(&str)) -> Result<(), Str
     }
     let store = place.connect(0).await?.store;
     let failed = |error| format!("{place}: {error}");
+    if matches!(place, DataPlace::Table { .. }) && store.is_empty().await.map_err(failed)? {
+        report(&format!(
+            "{place} is empty, so nothing is written; if it ever had schemas, run `registrar restore` with --first-id before a writer starts"
+        ));
+        return Ok(());
+    }
     if_outdated(&store).await.map_err(failed)?;
     let when = if store.switch_layout().await.map_err(failed)? { "now" } else { "already" };
     let cleared = store.clear_intents(INTENT_LIFETIME).await.map_err(failed)?;

@@ -132,6 +132,12 @@ impl Lineage {
         other.counters.iter().all(|(context, one)| own.get(&(context, one.first)) >= Some(&one.last))
     }
 
+    /// The highest id of a version that no counter has passed, as after a transaction that arrived without its counter.
+    pub fn highest_uncounted_id(&self) -> Option<SchemaId> {
+        let ids = self.subjects.values().flat_map(|history| history.rows.values()).map(|row| row.schema.0);
+        ids.filter(|&id| !self.counters.iter().any(|(_, counter)| counter.has_passed(id))).max()
+    }
+
     /// For each subject, the highest number that was given out here and that `backup` lacks.
     pub fn versions_lost_in<'a>(&'a self, backup: &'a Self) -> impl Iterator<Item = (&'a Subject, Version)> {
         self.subjects.iter().filter_map(|(subject, history)| {

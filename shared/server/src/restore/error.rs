@@ -21,7 +21,7 @@ pub enum RestoreError {
         "{old} is a backup or the restored data, and cannot know the lost ids; name the data that were in use last, or give --first-id"
     )]
     OldIsBackup { old: String },
-    #[error("the old data in {old} cannot be read: {source}; without them, give --first-id")]
+    #[error("the old data in {old} cannot be read: {source}; stop their writers, or give --first-id if they are lost")]
     OldUnreadable { old: String, source: Box<Self> },
     #[error("{old} fails `registrar verify`, so it may have lost ids itself ({finding}); give --first-id")]
     OldDamaged { old: String, finding: String },

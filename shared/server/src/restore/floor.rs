@@ -22,7 +22,7 @@ impl Floor {
         let stored = own.ids.unwrap_or_default();
         let has_regions = !is_folder && drawing(own).any(|counter| counter.first <= id);
         let mut warnings = BTreeSet::from([VERSIONS_UNKNOWN.to_owned()]);
-        let mut assigned = None;
+        let mut assigned = own.highest_uncounted_id().map(|id| u64::from(id.get()));
         for (_, counter) in &own.counters {
             if has_regions && counter.first > id {
                 warnings.insert(format!(

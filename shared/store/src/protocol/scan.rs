@@ -16,6 +16,12 @@ impl Store {
         self.for_request(&Deadline::new(STEP_TIME))
     }
 
+    /// Whether the table has no item at all.
+    pub async fn is_empty(&self) -> Result<bool, StoreError> {
+        let page = self.retry_call(|| self.shared.table.scan(None, 1)).await?;
+        Ok(page.items.is_empty() && page.next.is_none())
+    }
+
     /// Shows each item of the table, and holds only one page of them.
     pub(crate) async fn scan_each(
         &self,

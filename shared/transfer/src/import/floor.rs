@@ -73,6 +73,9 @@ impl GivenIds {
         let is_whole = options.only.is_empty() && options.mapping.map_context.is_empty();
         let floor = options.first_id.max(if replaces || is_whole { self.floor } else { None });
         if let Some(first_id) = floor.filter(|&floor| Some(floor) > target.first_id) {
+            if self.floor.is_some() {
+                (options.note)("warning: version numbers that a restore of the source has lost may be used again");
+            }
             match send(api, target, ReservedIds { first_id: floor, ..ReservedIds::default() }).await? {
                 None => self.highest.keys().for_each(|context| target.raise(context, first_id.saturating_sub(1))),
                 Some(why) if options.first_id.is_some() => {
