@@ -172,14 +172,15 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
         }
         // The log has one line for the whole outage.
         StoreError::Unavailable { is_outcome_unknown, .. } => {
-            let advice = match route.map(|route| route.about.id) {
-                _ if !is_outcome_unknown => "try again",
+            let failed = format!("{}: {detail}", doing());
+            let message = match route.map(|route| route.about.id) {
+                _ if !is_outcome_unknown => format!("{failed}; try again"),
                 Some("deleteVersion") => {
-                    "the change may have taken effect, and it is safe to repeat with the number of the version"
+                    format!("{failed}; it may have taken effect, and is safe to repeat with the version's number")
                 }
-                _ => "the change may have taken effect, and it is safe to repeat",
+                _ => format!("{failed}; it may have taken effect, and is safe to repeat"),
             };
-            Refusal::new(ErrorCode::Unavailable, format!("{}: {detail}; {advice}", doing()))
+            Refusal::new(ErrorCode::Unavailable, message)
         }
         StoreError::Broken(_) => Refusal::internal(&detail),
         // The client gets the reason as well: the operator has to act, and the reason names the fault.

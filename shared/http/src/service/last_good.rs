@@ -24,7 +24,7 @@ impl LastGood {
 
     /// Whether the process has seen nothing that makes the response untrue.
     pub(super) fn holds(&self) -> bool {
-        if self.follows_latest { self.basis.is_unchanged() } else { self.basis.has_only_grown() }
+        if self.follows_latest { self.basis.is_unchanged() } else { self.basis.has_same_versions() }
     }
 
     pub(super) fn memory(&self) -> usize {

@@ -44,6 +44,8 @@ struct State {
     failures: u32,
     cause: Option<String>,
     diagnosis: Option<Shared<BoxFuture<'static, ()>>>,
+    /// The last probe that a request has begun during the outage.
+    probe: Option<Shared<BoxFuture<'static, ()>>>,
     outage: Option<Outage>,
 }
 
@@ -160,10 +162,17 @@ impl Health {
         }
     }
 
-    async fn probe_for_request(&self) {
+    /// The calls of a request share its probe. Otherwise the second would fail the request, and cancel the probe of the first.
+    async fn probe_for_request(self: &Arc<Self>) {
         if let Some(outage) = self.claim_probe(PROBE_PAUSE) {
-            let is_recent = self.age_of(outage.confirmed) < VERDICT_LIFETIME;
-            self.probe_within(if is_recent { BRIEF_PATIENCE } else { FULL_PATIENCE }).await;
+            let patience =
+                if self.age_of(outage.confirmed) < VERDICT_LIFETIME { BRIEF_PATIENCE } else { FULL_PATIENCE };
+            let health = Arc::clone(self);
+            lock(&self.state).probe = Some(async move { health.probe_within(patience).await }.boxed().shared());
+        }
+        let probe = lock(&self.state).probe.clone();
+        if let Some(probe) = probe {
+            probe.await;
         }
     }
 

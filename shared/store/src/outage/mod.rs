@@ -1,17 +1,18 @@
 //! A table that is down (`docs/operate/outages.md`).
 //!
-//! `health` decides that it is, and `watched_call` lets each call wait for that verdict instead of trying on. `sightings` tells which
+//! `health` decides that it is, and `watched_call` lets each call wait for that verdict instead of trying on. The `marks` tell which
 //! cached responses and credentials the process has seen become untrue, so that the others can be used meanwhile.
 
 mod health;
+mod marks;
 mod sightings;
 mod watched_call;
 
-pub use sightings::Basis;
+pub use marks::Basis;
 
 use crate::Store;
 use health::Health;
-use sightings::Sightings;
+use marks::Marks;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -19,7 +20,7 @@ use std::time::Duration;
 #[derive(Debug)]
 pub(crate) struct OutageWatch {
     health: Arc<Health>,
-    sightings: Sightings,
+    marks: Marks,
 }
 
 impl Store {
@@ -28,8 +29,7 @@ impl Store {
     #[must_use]
     pub fn with_outage_watch(mut self, name: &str) -> Self {
         let health = Arc::new(Health::new(name, Arc::clone(&self.shared.table), self.runtime().clone()));
-        Arc::make_mut(&mut self.shared).outage_watch =
-            Some(Arc::new(OutageWatch { health, sightings: Sightings::default() }));
+        Arc::make_mut(&mut self.shared).outage_watch = Some(Arc::new(OutageWatch { health, marks: Marks::default() }));
         self
     }
 

@@ -1,171 +1,89 @@
-//! What a process has seen of the things that its cached responses and credentials rest on.
-//!
-//! Epochs cannot tell that, since one change replaces the epoch of many subjects. So each thing has a mark, which every read and
-//! commit of the process moves on. A mark lives only while a [`Basis`] holds it, so nothing that matters is ever evicted.
+//! What each read and commit of a process shows of the things that have marks.
 
-use super::lock;
-use crate::response_cache::epochs::Raise;
+use super::marks::{Basis, Degree, Marks};
+use crate::codec::Vault;
+use crate::keyring::SealPlace;
+use crate::protocol::key::unescape;
 use crate::schemas::key::guid_pk;
-use crate::subjects::head::{REVISION, TOTAL};
+use crate::subjects::directory::{ALIAS, STATE, state_of};
+use crate::subjects::head::{DELETED_THROUGH, PURGE_REVISION, REVISION};
 use crate::subjects::key::HEAD;
-use crate::table::attributes::Attributes;
-use crate::table::{Address, Change, Found, Item, Range, Write};
-use crate::versions::row::{GUID, ID};
-use crate::{Store, StoreError};
-use registrar_model::Guid;
-use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, Weak};
-
-/// About what a held mark takes beside its name, in its basis and in the index.
-const MARK_BYTES: usize = 224;
-
-/// Numbers that only grow.
-#[derive(Clone, Copy, Debug, Default)]
-struct Progress {
-    revision: u64,
-    /// The revision less the number of versions. A registration leaves it as it is.
-    other_writes: u64,
-    /// The commits of this process, and the times that the thing was found missing.
-    events: u64,
-    /// The same without registrations.
-    other_events: u64,
-}
-
-type Mark = Mutex<Progress>;
+use crate::table::attributes::{Attributes, text};
+use crate::table::{Address, Change, Edit, Found, Item, Range, Test, Write};
+use crate::verify::subject_of;
+use crate::versions::key::VERSION_PREFIX;
+use crate::versions::row::{CREATED_AT_REVISION, DELETED, GUID, ID, NUMBER};
+use crate::{Head, Key, Store, StoreError};
+use registrar_model::{ContextName, Guid, Subject};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Thing {
+enum Partition {
     Subject,
-    Settings,
+    Directory,
     Schema,
+    Associations,
     Policy,
     Key,
 }
 
-/// The thing in a partition and its name, which all its copies share.
-fn thing_in(pk: &str) -> Option<(Thing, &str)> {
+/// The kind of a partition, and the name of its mark, which all its copies share.
+fn partition(pk: &str) -> Option<(Partition, &str)> {
     let without_copy = pk.rsplit_once('/').map_or(pk, |(name, _)| name);
     let mut parts = pk.split('/');
     match (parts.next()?, parts.next(), parts.next()) {
-        ("CFG", ..) => Some((Thing::Settings, without_copy)),
-        ("POL", ..) => Some((Thing::Policy, without_copy)),
-        ("KEY", _, Some(_)) => Some((Thing::Key, without_copy)),
-        ("G", ..) => Some((Thing::Schema, pk)),
-        (context, Some("I"), _) if context.starts_with('.') => Some((Thing::Schema, pk)),
-        (context, Some("S"), _) if context.starts_with('.') => Some((Thing::Subject, pk)),
+        ("POL", ..) => Some((Partition::Policy, without_copy)),
+        ("KEY", _, Some(_)) => Some((Partition::Key, without_copy)),
+        ("AN", ..) => Some((Partition::Associations, pk)),
+        (first, ..) if first != "G" && !first.starts_with('.') => None,
+        ("G", ..) | (_, Some("I"), _) => Some((Partition::Schema, pk)),
+        (_, Some("S"), _) => Some((Partition::Subject, pk)),
+        (_, Some("D"), _) => Some((Partition::Directory, pk)),
         _ => None,
     }
 }
 
-/// The thing whose state this very item has.
-fn thing_at(address: &Address) -> Option<(Thing, &str)> {
-    thing_in(&address.pk).filter(|&(thing, _)| address.sk == if thing == Thing::Subject { HEAD } else { "#" })
+fn version_name(pk: &str, number: u64) -> String {
+    format!("{pk}/{number}")
 }
 
-#[derive(Debug, Default)]
-pub(super) struct Sightings(Mutex<HashMap<Box<str>, Weak<Mark>>>);
+fn version_at(Address { pk, sk }: &Address) -> Option<String> {
+    Some(version_name(pk, sk.strip_prefix(VERSION_PREFIX)?.parse().ok()?))
+}
 
-impl Sightings {
-    fn mark(&self, name: &str) -> Arc<Mark> {
-        let mut marks = lock(&self.0);
-        if let Some(mark) = marks.get(name).and_then(Weak::upgrade) {
-            return mark;
-        }
-        if marks.len() == marks.capacity() {
-            marks.retain(|_, mark| mark.strong_count() > 0);
-            let living = marks.len();
-            marks.reserve(living);
-        }
-        let mark = Arc::default();
-        marks.insert(name.into(), Arc::downgrade(&mark));
-        mark
-    }
+/// The name of the mark of the subject in an entry of the directory.
+fn listed_subject(pk: &str, sk: &str) -> Option<String> {
+    let context = ContextName::parse(&unescape(pk.split('/').next()?))?;
+    Some(Key::Head(Subject::new(context, sk.strip_prefix('=')?)).pk())
+}
 
-    fn change(&self, name: &str, change: impl FnOnce(&mut Progress)) {
-        if let Some(mark) = lock(&self.0).get(name).and_then(Weak::upgrade) {
-            change(&mut lock(&mark));
-        }
-    }
-
-    fn note_event(&self, name: &str, is_registration: bool) {
-        self.change(name, |progress| {
-            progress.events += 1;
-            progress.other_events += u64::from(!is_registration);
-        });
+fn sets(write: &Write, attribute: &str) -> bool {
+    match &write.change {
+        Change::Put(attributes) => attributes.iter().any(|(name, _)| *name == attribute),
+        Change::Update(edits) => edits.iter().any(|edit| matches!(edit, Edit::Set(name, _) if *name == attribute)),
+        Change::Check | Change::Delete => false,
     }
 }
 
-/// The things that a response or a caller was read from, as they were then.
-#[derive(Debug, Default)]
-pub struct Basis {
-    /// A request reads the items of its caller along with its own, but its response is for other callers too.
-    is_of_caller: bool,
-    held: Mutex<BTreeMap<Box<str>, Box<Held>>>,
-}
-
-#[derive(Debug)]
-struct Held {
-    mark: Arc<Mark>,
-    then: Progress,
-    is_read: bool,
-}
-
-impl Basis {
-    pub(crate) fn of_caller() -> Self {
-        Self { is_of_caller: true, ..Self::default() }
-    }
-
-    /// Whether the process has seen none of it change.
-    pub fn is_unchanged(&self) -> bool {
-        self.all(|then, now| now.revision <= then.revision && now.events == then.events)
-    }
-
-    /// Whether the process has seen no change of it but new versions.
-    pub fn has_only_grown(&self) -> bool {
-        self.all(|then, now| now.other_writes <= then.other_writes && now.other_events == then.other_events)
-    }
-
-    /// About the bytes that it has on the heap.
-    pub fn memory(&self) -> usize {
-        lock(&self.held).keys().map(|name| MARK_BYTES + 2 * name.len()).sum::<usize>() + 2 * MARK_BYTES
-    }
-
-    fn all(&self, test: impl Fn(&Progress, &Progress) -> bool) -> bool {
-        lock(&self.held).values().all(|held| test(&held.then, &lock(&held.mark)))
-    }
-
-    fn hold(&self, sightings: &Sightings, name: &str) {
-        let mut held = lock(&self.held);
-        if !held.contains_key(name) {
-            let mark = sightings.mark(name);
-            let then = *lock(&mark);
-            held.insert(name.into(), Box::new(Held { mark, then, is_read: false }));
+/// The marks that a write moves.
+fn moved_by(write: &Write) -> Vec<(String, Degree)> {
+    let Address { pk, sk } = &write.address;
+    let Some((kind, name)) = partition(pk) else { return Vec::new() };
+    let whole = |name: String| (name, Degree::Whole);
+    match kind {
+        _ if matches!(write.change, Change::Check) => Vec::new(),
+        Partition::Subject if sk == HEAD && !sets(write, DELETED_THROUGH) && !sets(write, PURGE_REVISION) => {
+            vec![(name.to_owned(), Degree::Settings)]
         }
-    }
-
-    /// The first read counts, since a part of the response may come from it.
-    fn note_read(&self, name: &str, revision: u64, other_writes: u64) {
-        if let Some(held) = lock(&self.held).get_mut(name).filter(|held| !held.is_read) {
-            held.then = Progress { revision, other_writes, ..held.then };
-            held.is_read = true;
+        Partition::Subject if sk != HEAD => version_at(&write.address)
+            .map_or_else(Vec::new, |version| vec![whole(version), (name.to_owned(), Degree::Latest)]),
+        Partition::Directory if sets(write, ALIAS) => Vec::from_iter(listed_subject(pk, sk).map(whole)),
+        // An id goes only with its last version.
+        Partition::Directory | Partition::Schema => Vec::new(),
+        Partition::Subject | Partition::Associations | Partition::Policy | Partition::Key => {
+            vec![whole(name.to_owned())]
         }
-    }
-
-    /// A later request may find the id or the guid of this item missing, without reading its subject.
-    fn hold_schema_of(&self, sightings: &Sightings, pk: &str, item: &Item) -> Result<(), StoreError> {
-        let Some((thing @ (Thing::Subject | Thing::Schema), name)) = thing_in(pk) else { return Ok(()) };
-        self.hold(sightings, name);
-        let attributes = Attributes::of(item);
-        if item.get(GUID).is_some() {
-            self.hold(sightings, &guid_pk(Guid(attributes.digest(GUID)?)));
-        }
-        if thing == Thing::Subject
-            && let Some((context, _)) = pk.split_once('/')
-            && let Some(id) = attributes.optional_number::<u64>(ID)?
-        {
-            self.hold(sightings, &format!("{context}/I/{id}"));
-        }
-        Ok(())
     }
 }
 
@@ -176,26 +94,39 @@ impl Store {
         (Self { basis: basis.clone(), ..self }, basis)
     }
 
+    fn marks(&self) -> Option<&Marks> {
+        self.shared.outage_watch.as_ref().map(|watch| &watch.marks)
+    }
+
     /// Holds the marks before the read, so that a commit of this process beside it is not missed.
     pub(crate) fn before_reading<'a>(&self, partitions: impl Iterator<Item = &'a String>) {
-        let Some((watch, basis)) = self.shared.outage_watch.as_ref().zip(self.basis.as_ref()) else { return };
-        for (thing, name) in partitions.filter_map(|pk| thing_in(pk)) {
-            // A search of the contexts finds many ids missing that its response does not rest on.
-            if thing != Thing::Schema && basis.is_of_caller == matches!(thing, Thing::Policy | Thing::Key) {
-                basis.hold(&watch.sightings, name);
+        let Some((marks, basis)) = self.marks().zip(self.basis.as_ref()) else { return };
+        for (kind, name) in partitions.filter_map(|pk| partition(pk)) {
+            let is_held = match kind {
+                Partition::Policy | Partition::Key => basis.is_of_caller,
+                Partition::Subject | Partition::Associations => true,
+                // A search of the contexts finds many ids missing that its response does not rest on.
+                Partition::Schema | Partition::Directory => false,
+            };
+            if is_held {
+                basis.hold(marks, name);
             }
         }
     }
 
     pub(crate) fn sight_items(&self, addresses: &[Address], found: &[Found]) -> Result<(), StoreError> {
-        let Some(sightings) = self.shared.outage_watch.as_ref().map(|watch| &watch.sightings) else { return Ok(()) };
+        let Some(marks) = self.marks() else { return Ok(()) };
         for (address, found) in addresses.iter().zip(found) {
-            if let (Some(basis), Found::Item(item)) = (&self.basis, found) {
-                basis.hold_schema_of(sightings, &address.pk, item)?;
-            }
-            match (thing_at(address), found) {
-                (Some((_, name)), Found::Item(item)) => self.sight_state(sightings, name, item)?,
-                (Some((Thing::Schema | Thing::Key, name)), _) => sightings.note_event(name, false),
+            match (partition(&address.pk), found) {
+                (_, Found::Item(item)) => self.sight_item(marks, &address.pk, item)?,
+                (Some((Partition::Subject, name)), _) if address.sk == HEAD => self.sight_head(marks, name, None),
+                (Some((Partition::Subject, _)), _) => {
+                    if let Some(name) = version_at(address) {
+                        marks.note_missing(&name);
+                    }
+                }
+                (Some((Partition::Schema | Partition::Key, name)), _) if address.sk == "#" => marks.note_missing(name),
+                (Some((Partition::Policy, name)), _) => self.sight_revision(marks, name, 0),
                 _ => {}
             }
         }
@@ -203,48 +134,134 @@ impl Store {
     }
 
     pub(crate) fn sight_page(&self, range: &Range, items: &[Item]) -> Result<(), StoreError> {
-        let Some(watch) = &self.shared.outage_watch else { return Ok(()) };
+        let Some(marks) = self.marks() else { return Ok(()) };
         if items.is_empty() && range.pk.starts_with("G/") && range.prefix.is_empty() && range.after.is_none() {
-            watch.sightings.note_event(&range.pk, false);
+            marks.note_missing(&range.pk);
         }
-        let Some(basis) = &self.basis else { return Ok(()) };
-        // A long list of versions only serves a search among them.
-        items.iter().take(1).try_for_each(|item| basis.hold_schema_of(&watch.sightings, &range.pk, item))
+        items.iter().try_for_each(|item| self.sight_item(marks, &range.pk, item))
     }
 
-    fn sight_state(&self, sightings: &Sightings, name: &str, item: &Item) -> Result<(), StoreError> {
-        let attributes = Attributes::of(item);
-        let revision = attributes.count(REVISION)?;
-        let other_writes = revision.saturating_sub(attributes.count(TOTAL)?);
-        sightings.change(name, |progress| {
-            progress.revision = progress.revision.max(revision);
-            progress.other_writes = progress.other_writes.max(other_writes);
-        });
-        if let Some(basis) = &self.basis {
-            basis.note_read(name, revision, other_writes);
+    /// Notes the list of all keys.
+    pub(crate) fn sight_keys(&self, listed: &[Item]) -> Result<(), StoreError> {
+        let Some(marks) = self.marks() else { return Ok(()) };
+        for name in marks.names_after("KEY/") {
+            match listed.binary_search_by_key(&name.trim_start_matches("KEY/"), Item::sort_key) {
+                Ok(at) => self.sight_revision(marks, &name, Attributes::of(&listed[at]).count(REVISION)?),
+                Err(_) => marks.note_missing(&name),
+            }
         }
         Ok(())
     }
 
+    fn sight_item(&self, marks: &Marks, pk: &str, item: &Item) -> Result<(), StoreError> {
+        let Some((kind, name)) = partition(pk) else { return Ok(()) };
+        match kind {
+            Partition::Subject if item.sort_key() == HEAD => self.sight_head(marks, name, Some(item)),
+            Partition::Subject if item.get(CREATED_AT_REVISION).is_some() => self.sight_row(marks, pk, item, 0)?,
+            Partition::Policy | Partition::Key => {
+                self.sight_revision(marks, name, Attributes::of(item).count(REVISION)?);
+            }
+            Partition::Schema => self.basis.iter().for_each(|basis| basis.hold(marks, name)),
+            Partition::Directory if item.get(STATE) == Some(text(state_of(0, None))) => {
+                if let Some(subject) = listed_subject(pk, item.sort_key()) {
+                    marks.change(&subject, |mark| {
+                        if mark.has_live_versions() {
+                            mark.note_event(Degree::Whole);
+                        }
+                    });
+                }
+            }
+            Partition::Subject | Partition::Directory | Partition::Associations => {}
+        }
+        Ok(())
+    }
+
+    fn sight_head(&self, marks: &Marks, pk: &str, item: Option<&Item>) {
+        let Some(subject) = subject_of(&(pk.to_owned(), String::new())) else { return };
+        // The operation reports a head that it cannot read, if it needs that head.
+        let Ok(head) = Head::decode(item, &Vault { keys: self.keys(), place: SealPlace::Subject(&subject) }) else {
+            return marks.note_missing(pk);
+        };
+        marks.change(pk, |mark| mark.note_head(&head));
+        if let Some(basis) = &self.basis {
+            basis.note_read(pk, head.revision);
+        }
+    }
+
+    /// A version or its lookup row. A later request may find its id or its guid missing, without reading the subject.
+    fn sight_row(&self, marks: &Marks, pk: &str, item: &Item, own_commits: u64) -> Result<(), StoreError> {
+        let row = Attributes::of(item);
+        let name = version_name(pk, row.count(NUMBER)?);
+        if let Some(basis) = &self.basis {
+            basis.hold(marks, &name);
+            basis.rest_on_versions(pk, own_commits);
+            basis.hold(marks, &format!("{}/I/{}", pk.split('/').next().unwrap_or_default(), row.count(ID)?));
+            if item.get(GUID).is_some() {
+                basis.hold(marks, &guid_pk(Guid(row.digest(GUID)?)));
+            }
+        }
+        // Every change of a row but a soft delete gives it a new revision.
+        self.sight_revision(marks, &name, 2 * row.count(CREATED_AT_REVISION)? + u64::from(row.flag(DELETED)?));
+        Ok(())
+    }
+
+    fn sight_revision(&self, marks: &Marks, name: &str, revision: u64) {
+        marks.change(name, |mark| mark.note_revision(revision, Degree::Whole));
+        if let Some(basis) = &self.basis {
+            basis.note_read(name, revision);
+        }
+    }
+
     /// Notes a commit when the returned value is dropped: it may have taken effect even if its request was cancelled.
-    pub(crate) fn sight_commit(&self, writes: &[Write], raise: Raise) -> Option<SightedCommit<'_>> {
-        let sightings = &self.shared.outage_watch.as_ref()?.sightings;
-        let changed = writes.iter().filter(|write| !matches!(write.change, Change::Check));
-        let names = changed.filter_map(|write| thing_at(&write.address)).map(|(_, name)| name.to_owned()).collect();
-        Some(SightedCommit { sightings, names, is_registration: raise == Raise::None })
+    pub(crate) fn sight_commit(&self, writes: &[Write]) -> Option<SightedCommit<'_>> {
+        let marks = self.marks()?;
+        let mut moved = BTreeMap::new();
+        for (name, degree) in writes.iter().flat_map(moved_by) {
+            moved.entry(name).and_modify(|known| *known = degree.max(*known)).or_insert(degree);
+        }
+        let of_subjects =
+            writes.iter().filter(|write| matches!(partition(&write.address.pk), Some((Partition::Subject, _))));
+        Some(SightedCommit { store: self, marks, moved, of_subjects: of_subjects.cloned().collect() })
     }
 }
 
 pub(crate) struct SightedCommit<'a> {
-    sightings: &'a Sightings,
-    names: Vec<String>,
-    is_registration: bool,
+    store: &'a Store,
+    marks: &'a Marks,
+    moved: BTreeMap<String, Degree>,
+    of_subjects: Vec<Write>,
+}
+
+impl SightedCommit<'_> {
+    /// Notes which revisions are this commit's, and lets the response of a registration rest on the new version.
+    pub(crate) fn committed(mut self) -> Result<(), StoreError> {
+        self.move_marks();
+        for write in self.of_subjects.iter().filter(|write| !matches!(write.change, Change::Check)) {
+            let pk = &write.address.pk;
+            for test in &write.tests {
+                if let Test::Counts(REVISION, before) = test {
+                    self.marks.change(pk, |mark| mark.note_own_revision(before + 1));
+                }
+            }
+            if matches!(write.change, Change::Put(_))
+                && version_at(&write.address).is_some()
+                && let Some(row) = write.applied_to(None)?
+            {
+                self.store.sight_row(self.marks, pk, &row, 1)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn move_marks(&mut self) {
+        for (name, degree) in std::mem::take(&mut self.moved) {
+            self.marks.change(&name, |mark| mark.note_event(degree));
+        }
+    }
 }
 
 impl Drop for SightedCommit<'_> {
     fn drop(&mut self) {
-        for name in &self.names {
-            self.sightings.note_event(name, self.is_registration);
-        }
+        self.move_marks();
     }
 }

@@ -28,7 +28,8 @@ impl OutageWatch {
         lost: u32,
         call: Pin<&mut impl Future<Output = (Result<T, Fault>, S)>>,
     ) -> Result<(Result<T, Fault>, S), GivenUp> {
-        if lost >= MOST_FAILURES || !self.health.admits(is_retry).await {
+        // A call beside this one may be making the last attempt.
+        if lost + 1 >= MOST_FAILURES || !self.health.admits(is_retry).await {
             return Err(GivenUp { was_sent: false });
         }
         // The usual waits would use up the attempts within half a second.

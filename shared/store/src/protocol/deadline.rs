@@ -38,6 +38,8 @@ struct RequestClock {
     computed: Duration,
     /// How many calls the request waits for. While there are none, it computes.
     waits: usize,
+    /// The attempts without an answer of the calls that are still being tried.
+    lost: u32,
     /// The time until this moment is in one of the sums, or does not count.
     counted_until: SystemTime,
     /// The time of the last commit that has not extended the limit of [`Store::overdue`] yet.
@@ -57,7 +59,7 @@ impl Deadline {
     /// The deadline of a request. Its time begins with [`Store::for_request`].
     pub fn new(limit: TimeLimit) -> Self {
         let (waited, computed) = (Duration::ZERO, Duration::ZERO);
-        let clock = RequestClock { waited, computed, waits: 0, counted_until: UNIX_EPOCH, committed: None };
+        let clock = RequestClock { waited, computed, waits: 0, lost: 0, counted_until: UNIX_EPOCH, committed: None };
         Self { limit, clock: Arc::new(Mutex::new(clock)) }
     }
 
@@ -76,6 +78,11 @@ impl Deadline {
     pub(crate) fn wait<'a>(&'a self, runtime: &'a Runtime) -> RequestWait<'a> {
         self.counted(runtime.now(), |clock| clock.waits += 1);
         RequestWait { deadline: self, runtime }
+    }
+
+    /// Counts the lost attempts of one call until the returned value is dropped.
+    pub(crate) fn losses(&self) -> Losses<'_> {
+        Losses { deadline: self, of_call: 0 }
     }
 
     /// A commit took effect.
@@ -106,6 +113,36 @@ impl Deadline {
     /// Nothing panics in here, but sums that were left by a panic would still be right.
     fn with<T>(&self, work: impl FnOnce(&mut RequestClock) -> T) -> T {
         work(&mut self.clock.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+}
+
+/// The attempts at a call that ended in a server error or in silence.
+pub(crate) struct Losses<'a> {
+    deadline: &'a Deadline,
+    of_call: u32,
+}
+
+impl Losses<'_> {
+    pub(crate) fn add(&mut self) {
+        self.of_call += 1;
+        self.deadline.with(|clock| clock.lost += 1);
+    }
+
+    pub(crate) fn any(&self) -> bool {
+        self.of_call > 0
+    }
+
+    /// Together with those of the request's calls beside it, once it has failed twice. Many calls may each fail once, and then succeed.
+    pub(crate) fn counted(&self) -> u32 {
+        if self.of_call > 1 { self.deadline.with(|clock| clock.lost) } else { self.of_call }
+    }
+}
+
+impl Drop for Losses<'_> {
+    fn drop(&mut self) {
+        if self.any() {
+            self.deadline.with(|clock| clock.lost -= self.of_call);
+        }
     }
 }
 

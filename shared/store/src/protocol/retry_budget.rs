@@ -171,19 +171,20 @@ impl Store {
         let mut budget = self.retry_budget();
         let left = self.deadline.left(budget.started);
         budget.check("no time is left", left).map_err(|Spent(why)| NoResponse::Exhausted(why))?;
-        let mut lost = 0;
+        let mut lost = self.deadline.losses();
         loop {
             let attempt = pin!(call(state));
             let (outcome, left) = match &self.shared.outage_watch {
                 None => budget.cut_off(NO_RESPONSE, attempt).await.map_err(|Spent(why)| NoResponse::Unknown(why))?,
                 Some(watch) => {
-                    let mut watched = Box::pin(watch.attempt(self.runtime(), budget.attempts > 0, lost, attempt));
+                    let mut watched =
+                        Box::pin(watch.attempt(self.runtime(), budget.attempts > 0, lost.counted(), attempt));
                     match budget.cut_off(NO_RESPONSE, watched.as_mut()).await {
                         Ok(Ok(ended)) => ended,
                         Ok(Err(given_up)) => {
-                            return Err(NoResponse::Unavailable(watch.error(lost > 0 || given_up.was_sent)));
+                            return Err(NoResponse::Unavailable(watch.error(lost.any() || given_up.was_sent)));
                         }
-                        Err(Spent(_)) if lost > 0 => return Err(NoResponse::Unavailable(watch.error(true))),
+                        Err(Spent(_)) if lost.any() => return Err(NoResponse::Unavailable(watch.error(true))),
                         Err(Spent(why)) => return Err(NoResponse::Unknown(why)),
                     }
                 }
@@ -194,11 +195,11 @@ impl Store {
                 Err(Fault::Busy(why)) => why,
                 Err(Fault::Conflict(_)) => "transaction cancelled: TransactionConflict".to_owned(),
                 Err(Fault::Lost(why)) => {
-                    lost += 1;
+                    lost.add();
                     why
                 }
             };
-            let spent = |Spent(why)| if lost > 0 { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) };
+            let spent = |Spent(why)| if lost.any() { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) };
             Box::pin(budget.next_call(&why)).await.map_err(spent)?;
             state = left;
         }

@@ -65,6 +65,7 @@ pub(crate) static OF_NAME: Route = Route::get(
         success: Success::json("The associations.", List(&Named(api::Association::NAME))),
     },
 )
+.outlasts_outage()
 .details(SORTED)
 .query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
 .errors(&[NotFound]);

@@ -25,6 +25,7 @@ async fn a_first_response_is_sent_hours_later_until_the_setting_ends() {
         let process = scene.function(options).await;
         let mut lines =
             vec![BY_ID.to_owned(), FIRST.to_owned(), LATEST.to_owned(), posting("/subjects/s?deleted=true", 1)];
+        lines.push("GET /associations/resources/-/topic".to_owned());
         lines.extend((!replica).then(|| posting("/subjects/new/versions", 2)));
         let mut bodies = Vec::new();
         for line in &lines {
@@ -105,7 +106,11 @@ async fn the_table_is_not_down_while_other_calls_succeed() {
 async fn what_the_process_has_written_or_read_of_a_change_is_not_served() {
     let revoke = format!("DELETE /x/keys/{}", CLIENT.id);
     let purge = ["DELETE /subjects/s", "DELETE /subjects/s?permanent=true"];
-    let cases: [(&[&str], &str, [u16; 3]); 6] = [
+    let cases: [(&[&str], &str, [u16; 3]); 10] = [
+        (&[r#"PUT /config/s {"compatibility":"FULL"}"#], "GET /config/s", [200; 3]),
+        (&[r#"PUT /subjects/s/versions/1/state {"state":"DISABLED"}"#], "GET /subjects/s/versions/1/state", [503; 3]),
+        (&["DELETE /subjects/s"], "GET /subjects", [503; 3]),
+        (&[&revoke], "GET /x/keys", [503; 3]),
         (&[&register(2)], "GET /subjects/s/versions", [200, 200, 503]),
         (&["DELETE /subjects/s/versions/1"], "GET /subjects/s/versions", [503; 3]),
         (&purge, "GET /schemas/ids/1/schema", [503; 3]),
@@ -124,7 +129,7 @@ async fn what_the_process_has_written_or_read_of_a_change_is_not_served() {
                 must(if is_own { &process } else { &scene.other }, OWNER, change).await;
             }
             if !is_own {
-                ask(&process, CLIENT, look).await;
+                ask(&process, if look.contains("/x/") { OWNER } else { CLIENT }, look).await;
             }
             scene.network.set(Failing::Errors);
             for (line, status) in [BY_ID, FIRST, LATEST].into_iter().zip(statuses) {
@@ -176,4 +181,18 @@ async fn a_new_instance_needs_two_round_trips_for_an_id_and_one_for_a_registrati
     let process = scene.function(options()).await;
     must(&scene.other, OWNER, &format!("DELETE /x/keys/{}", CLIENT.id)).await;
     assert_eq!(ask(&process, CLIENT, &register(2)).await.status(), 401);
+}
+
+#[tokio::test(start_paused = true)]
+async fn its_own_delete_of_a_version_leaves_the_others() {
+    let scene = with_version().await;
+    let process = scene.function(options()).await;
+    let lines = [register(2), "GET /schemas/ids/2".to_owned(), BY_ID.to_owned(), register(1)];
+    for line in lines.iter().map(String::as_str).chain(["DELETE /subjects/s/versions/2", "GET /subjects/s/versions"]) {
+        must(&process, OWNER, line).await;
+    }
+    scene.network.set(Failing::Errors);
+    for (line, status) in lines.iter().zip([503, 503, 200, 200]) {
+        assert_eq!(ask(&process, OWNER, line).await.status(), status, "{line}");
+    }
 }

@@ -41,9 +41,7 @@ impl Run {
     async fn read_side_by_side(&mut self) {
         let reads: Vec<_> = (0..4).map(|_| self.any_read()).collect();
         let is_healthy = self.healthy_since.is_some_and(|since| since.elapsed() >= 5 * SECOND);
-        // A function has one request at a time, so its first one after a pause is the one that probes.
-        let mut responses = vec![ask(&self.process, reads[0].0, &reads[0].1).await];
-        responses.extend(join_all(reads[1..].iter().map(|(key, line)| ask(&self.process, *key, line))).await);
+        let responses = join_all(reads.iter().map(|(key, line)| ask(&self.process, *key, line))).await;
         let (unconfirmed, fresh): (Vec<_>, Vec<_>) =
             reads.into_iter().zip(responses).partition(|(_, response)| is_stale(response) || response.status() == 503);
         for ((key, line), response) in unconfirmed {
