@@ -2,7 +2,7 @@
 from shlex import quote
 
 from environment import commit
-from places import ROOT, SHARED, TARGET, VENV
+from places import SHARED, TARGET, VENV
 from stage import LEFT_OUT, Stage
 
 RUST = "python3 tests/runner/rust.py"
