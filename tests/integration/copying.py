@@ -44,6 +44,9 @@ class Pair:
             self.server.process.kill()
             self.server.process.wait()
         self.data = data
+        # A backup takes writes only with a range. With this one it assigns the lost ids again, which a copier must survive.
+        if (self.folder / data / "backup").exists():
+            settings.setdefault("REGISTRAR_ID_RANGE", "1-2147483647")
         self.server = self.serve("--data", self.folder / data, listen=self.address, env=self.settings | settings)
 
     def back_up(self, name: str) -> None:

@@ -136,7 +136,7 @@ def test_a_cursor_ends_when_a_restore_has_lost_a_change_before_it(serve, registr
     kept = register(wire, "a") and now(wire)
     assert registrar("backup", "--data", tmp_path / "data", "copy").returncode == 0
     lost = register(wire, "b") and now(wire)
-    restored = Http(serve("--data", tmp_path / "copy").url)
+    restored = Http(serve("--data", tmp_path / "copy", env={"REGISTRAR_ID_RANGE": "1000-1999"}).url)
     # The restored feed is first shorter than the cursor, then as long, then longer.
     for subject in "cde":
         assert restored.get(f"/x/changes?after={lost}").json["error_code"] == 41001
