@@ -25,18 +25,17 @@ CLIENTS = 8
 PAUSE_SECONDS = 0.05
 
 
-class FailingTable(Stub):
+class FailingTable:
     def __init__(self, imitation: str) -> None:
-        super().__init__(self.respond)
+        self.proxy = Stub(self.respond)
+        # The server closes the connections of calls that hang, which is no error here.
+        self.proxy.handle_error = lambda *_: None
         self.imitation, self.fault = imitation, ""
 
     def respond(self, request: Request) -> Response:
         fault = self.fault
         time.sleep(6 if fault == "hang" else 0)
         return FAULTS[fault] if fault else forward(self.imitation, request)
-
-    def handle_error(self, request: object, client_address: object) -> None:
-        """The server closes the connections of calls that hang."""
 
 
 def client(url: str, end: float) -> list[tuple[bool, int, float]]:
@@ -53,11 +52,11 @@ def client(url: str, end: float) -> list[tuple[bool, int, float]]:
 
 def measure(url: str, table: FailingTable, fault: str, seconds: float) -> None:
     table.fault = fault
-    table.requests.clear()
+    table.proxy.requests.clear()
     began = time.monotonic()
     with ThreadPoolExecutor(CLIENTS) as pool:
         results = [result for each in pool.map(client, [url] * CLIENTS, [began + seconds] * CLIENTS) for result in each]
-    rate = len(table.requests) / (time.monotonic() - began)
+    rate = len(table.proxy.requests) / (time.monotonic() - began)
     table.fault = ""
     returned = time.monotonic()
     while Http(url).get("/subjects").status != 200:
@@ -80,8 +79,9 @@ def main() -> None:
         moto = cleanup.enter_context(subprocess.Popen(command, env=clean_env(MADE_UP_AWS), stdout=subprocess.PIPE))
         cleanup.callback(moto.kill)
         assert moto.stdout
-        table = cleanup.enter_context(FailingTable(f"http://127.0.0.1:{int(moto.stdout.readline())}"))
-        flags = ["--listen", "127.0.0.1:0", "--table", "outage", "--endpoint", table.url, "--create-table"]
+        table = FailingTable(f"http://127.0.0.1:{int(moto.stdout.readline())}")
+        cleanup.enter_context(table.proxy)
+        flags = ["--listen", "127.0.0.1:0", "--table", "outage", "--endpoint", table.proxy.url, "--create-table"]
         url = cleanup.enter_context(Serve(*flags, env=MADE_UP_AWS)).url
         for size in range(1, SCHEMAS + 1):
             made = Http(url).post(f"/subjects/s{size}/versions", {"schema": json.dumps({"type": "fixed", "name": "F", "size": size})})

@@ -74,6 +74,13 @@ def each_series_of_the_template_is_written():
         with measured(READ, engine, "TableName", basic | {"REGISTRAR_ACCESS": "keys"}, found) as function:
             checks.equal(function.invoke("GET", "/stats")[0], 401, "the census needs credentials")
         calls = len(engine.calls) - 1
+        in_outage, healthy = {}, engine.around
+        with measured(READ, engine, "TableName", basic, in_outage) as function:
+            known = function.invoke("GET", "/schemas/ids/1")
+            engine.around = lambda *_: THROTTLED
+            checks.equal([function.invoke("GET", "/schemas/ids/1"), function.invoke("GET", "/subjects")[0]], [known, 503], "an outage")
+        engine.around, found = healthy, in_outage | found
+        checks.equal(found["registrar", "registrar_stale_responses_total", "table", "TableName"], [1], "a stale response is counted")
         with Watched(*engine.arguments("served"), env=CREDENTIALS) as server:
             for call in TRAFFIC:
                 server.http.send(*call[:3])

@@ -49,7 +49,9 @@ impl Prometheus {
         let families = Metric::ALL.iter().map(|&metric| register(&mut registry, metric, values)).collect();
         let recorder = Self { registry, families, traffic: Traffic::default() };
         // Prometheus sees no increase in the first value of a series, so an alert would miss the first event.
-        for metric in [Metric::Retries, Metric::Conflicts, Metric::Deadlines] {
+        for metric in
+            [Metric::Retries, Metric::Conflicts, Metric::Deadlines, Metric::TableUnavailable, Metric::StaleResponses]
+        {
             recorder.record(Series { metric, values: [None; 2] }, 0.0);
         }
         recorder

@@ -243,7 +243,7 @@ impl SightedCommit<'_> {
                     self.marks.change(pk, |mark| mark.note_own_revision(before + 1));
                 }
             }
-            if matches!(write.change, Change::Put(_))
+            if sets(write, NUMBER)
                 && version_at(&write.address).is_some()
                 && let Some(row) = write.applied_to(None)?
             {
