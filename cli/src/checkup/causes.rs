@@ -76,7 +76,7 @@ pub(super) fn refused(response: &Response<Bytes>) -> Problem {
         Some(_) => of_registry(status.as_u16(), code),
         None => find(&OF_FRONT, message).unwrap_or_else(|| of_front(status.as_u16())),
     };
-    let location = response.headers().get(LOCATION).filter(|_| status.is_redirection());
+    let location = if status.is_redirection() { response.headers().get(LOCATION) } else { None };
     // The query of a sign-in page may hold a secret.
     let said = location.and_then(|location| location.to_str().ok()?.split(['?', '#']).next()).unwrap_or(message);
     let seen = format!("{status}: {}", said.chars().take(QUOTED).collect::<String>());

@@ -62,7 +62,7 @@ impl DataPlace {
     pub fn read(values: &Values) -> Result<Self, String> {
         let (data, in_memory, table) =
             (&declared::REGISTRAR_DATA, &declared::REGISTRAR_IN_MEMORY, &declared::REGISTRAR_TABLE);
-        let in_memory = values.label(in_memory).filter(|_| values.get(in_memory));
+        let in_memory = if values.get(in_memory) { values.label(in_memory) } else { None };
         let chosen: Vec<_> =
             [values.label(data), in_memory.clone(), values.label(table)].into_iter().flatten().collect();
         if chosen.len() > 1 {

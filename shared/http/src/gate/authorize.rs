@@ -72,7 +72,9 @@ impl Gate {
                 Ok(judged) => return self.finish(judged, None, parts, registry.store()),
                 Err(refusal) => refusal,
             };
-        if let Some(why) = refusal.about_credentials().filter(|_| self.options.only_reports()) {
+        if let Some(why) = refusal.about_credentials()
+            && self.options.only_reports()
+        {
             let judged =
                 Box::pin(self.judge(&Proof::Principal(Principal::anonymous()), parts, registry, &answer)).await?;
             return self.finish(judged, Some(why), parts, registry.store());
@@ -208,7 +210,9 @@ impl Gate {
         if permissions.are_waived {
             let why = unproven.map(str::to_owned).or(denial);
             self.log(if why.is_some() { "would be denied" } else { "permitted" }, principal, why.as_deref(), parts, 0);
-        } else if let Some(why) = denial.filter(|_| outcome.is_err() || !parts.method.is_safe()) {
+        } else if let Some(why) = denial
+            && (outcome.is_err() || !parts.method.is_safe())
+        {
             // It was answered as missing, or within a batch. A read that succeeds has only left something out.
             self.log_denial(principal, &why, parts, now);
         }

@@ -412,7 +412,7 @@ impl HttpService {
 
     pub(crate) fn refuse(&self, parts: &Parts, failure: Failure, route: Option<&Route>) -> Reply {
         let unsupported = matches!(failure, Failure::UnsupportedMediaType);
-        let gate = self.shared.gate.as_ref().filter(|_| matches!(failure, Failure::Unauthenticated(_)));
+        let gate = if matches!(failure, Failure::Unauthenticated(_)) { self.shared.gate.as_ref() } else { None };
         let delay = gate.and_then(|gate| gate.delay(parts, self.shared.registry.store().runtime().now_millis()));
         let reply = Reply::error(parts, self.refusal(failure, route)).delay(delay);
         if unsupported { reply.media_type(media_type::of_unsupported(&parts.headers)) } else { reply }

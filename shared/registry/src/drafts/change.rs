@@ -32,7 +32,9 @@ impl Registry {
         // Two authors may have drafted one content, and a restore without authors keeps both.
         let restored = self.original_number().map(DraftNumber).filter(|number| *number >= list.next_number());
         let same = list.entries.iter().find(|entry| entry.hash == hash && entry.author.as_deref() == author);
-        if let Some(same) = same.filter(|_| restored.is_none()) {
+        if let Some(same) = same
+            && restored.is_none()
+        {
             return Ok(same.clone());
         }
         if list.entries.len() >= MAX_DRAFTS {

@@ -153,7 +153,9 @@ impl Store {
             return Ok(Outcome::Overtaken);
         }
         sending.conflicts += 1;
-        if let Some(scope) = sending.scope.as_ref().filter(|_| sending.conflicts > 1) {
+        if let Some(scope) = sending.scope.as_ref()
+            && sending.conflicts > 1
+        {
             Box::pin(self.hold(scope)).await;
         }
         let meets_any_writer = sending.everywhere_from.is_some_and(|first| busy.iter().any(|&at| at >= first));

@@ -93,7 +93,10 @@ impl Store {
         if holds {
             dependencies.read.renew(moment);
         }
-        if let Some(access) = access.filter(|_| holds && seen.epochs.cover(dependencies.shards, access_round)) {
+        if let Some(access) = access
+            && holds
+            && seen.epochs.cover(dependencies.shards, access_round)
+        {
             access.read.renew(moment);
             self.accept_authorization();
         }

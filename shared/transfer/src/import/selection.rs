@@ -59,7 +59,9 @@ fn needed_versions(source: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<V
     }
     let mut needed = BTreeSet::new();
     while let Some(key) = open.pop() {
-        if let Some(version) = source.versions.get(&key).filter(|_| needed.insert(key.clone())) {
+        if let Some(version) = source.versions.get(&key)
+            && needed.insert(key.clone())
+        {
             open.extend(version.content.targets(&key));
         }
     }

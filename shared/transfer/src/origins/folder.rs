@@ -114,7 +114,7 @@ fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, Strin
     let kinds = [SettingKind::Context, SettingKind::Associations, SettingKind::Config, SettingKind::Mode];
     let mut manifest = Manifest {
         subject: Some(shown(scope)),
-        highest_id: inventory.highest_ids.get(scope.context()).copied().filter(|_| scope.is_context()),
+        highest_id: if scope.is_context() { inventory.highest_ids.get(scope.context()).copied() } else { None },
         first_id: if *scope == Subject::parse("") { inventory.first_id } else { None },
         settings: kinds.into_iter().filter_map(|kind| Some((kind, inventory.setting(kind, scope)?.clone()))).collect(),
         ..Manifest::default()

@@ -70,7 +70,7 @@ pub(crate) async fn read_without(
         subjects: &subjects,
         listed: &listed,
         has_guids: has_guids(&listed),
-        catalog: catalog.as_ref().filter(|_| scopes.len() > FEW_SCOPES),
+        catalog: if scopes.len() > FEW_SCOPES { catalog.as_ref() } else { None },
     };
     let read = async |scope| match read_scope(api, scope, &known).await {
         Err(error) if reading.goes_past_damage && catalog.is_some() && is_damage(&error) => {
