@@ -239,8 +239,8 @@ def test_the_command_for_a_message_without_a_prefix_works(online, tmp_path, leng
             assert json.loads(said(paste(command.replace("--id N", f"--id {schema_id}"), tmp_path))) == {"a": text.decode(), "b": 1}
 
 
-def warning_of(url, body):
-    request = urllib.request.Request(f"{url}/subjects/s/versions", json.dumps(body).encode(), {"Content-Type": "application/json"})
+def warning_of(url, body, path="subjects/s/versions"):
+    request = urllib.request.Request(f"{url}/{path}", json.dumps(body).encode(), {"Content-Type": "application/json"})
     try:
         response = urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request)
     except urllib.error.HTTPError as refusal:
@@ -252,6 +252,8 @@ def warning_of(url, body):
 def test_a_schema_without_its_envelope_gets_a_warning(online):
     bodies = [LONG_FIELD, {"schema": json.dumps(LONG_FIELD)}, LONG_FIELD, {"metadata": {"properties": {"a": "b"}}}]
     assert [warning_of(online.url, body) for body in bodies] == [(422, True), (200, False), (200, True), (200, False)]
+    for path in ("subjects/s", "compatibility/subjects/s/versions", "compatibility/subjects/s/versions/latest"):
+        assert warning_of(online.url, INT_FIELD, path)[1], path
 
 
 @pytest.mark.parametrize(("kind", "is_warned"), [
@@ -262,3 +264,35 @@ def test_an_attribute_without_effect_gets_a_warning(online, tmp_path, kind, is_w
     # The third response comes from the cache.
     texts = [said(online("register", "s", "a.avsc")) for _ in range(3)] + [online("lint", "a.avsc").stdout]
     assert {"has no effect" in text for text in texts} == {is_warned}
+
+
+@pytest.mark.parametrize(("old", "new", "order", "shown"), [
+    ("map<int32, string> a = 1;", "map<int64, string> a = 1;", "consumers first", "4294967301"),
+    ("map<int64, string> a = 1;", "map<int32, string> a = 1;", "producers first", "4294967301"),
+    ("enum E { A = 0; B = 1; } optional E e = 1;", "enum E { B = 1; A = 0; } optional E e = 1;", "No order", "first constant"),
+    ("optional int32 a = 1;", "required int32 a = 1;", "No order", "The new version fails")])
+def test_the_order_of_upgrades_loses_no_value(registrar, tmp_path, old, new, order, shown):
+    write(tmp_path, {name: f'syntax = "proto2"; message M {{ {body} }}' for name, body in [("old.proto", old), ("new.proto", new)]})
+    printed = registrar("check", "new.proto", "--against=old.proto", "--level=full").stdout
+    assert order in printed and shown in printed and "reserved" not in printed, printed
+
+
+def test_one_event_type_of_a_union_is_no_rename_of_the_others(online, tmp_path):
+    Registry(online.url).register("events", [record("Start"), record("Stop")])
+    write(tmp_path, {"start.avsc": record("Start")})
+    for words in (["register", "events", "start.avsc"], ["check", "start.avsc", "--subject=events"]):
+        printed = said(online(*words), 3)
+        assert "use.latest.version" in printed and "--rename" not in printed, printed
+
+
+def test_fix_does_not_put_null_in_place_of_a_misplaced_default(registrar, tmp_path):
+    write(tmp_path, {"old.avsc": record("Trip"), "new.avsc": record("Trip", stops={"type": "int", "default": 5})})
+    assert "belongs beside it" in said(registrar("check", "new.avsc", "--against=old.avsc", "--fix"), 3)
+    assert "null" not in (tmp_path / "new.avsc").read_text()
+
+
+def test_an_edited_file_that_keeps_a_warning_is_not_called_unfixed(registrar, tmp_path):
+    millis, micros = ({"type": "long", "logicalType": f"timestamp-{unit}"} for unit in ("millis", "micros"))
+    write(tmp_path, {"old.avsc": record("Trip", at=millis), "new.avsc": record("Trip", at=micros, stops="int")})
+    printed = said(registrar("check", "new.avsc", "--against=old.avsc", "--fix"))
+    assert "needs more than that edit" in printed and "not fixed" not in printed

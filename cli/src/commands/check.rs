@@ -14,6 +14,7 @@ use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
 use registrar_sources::push::{GivenReference, Submission};
 use registrar_sources::review::{FixError, Histories, Purpose, Review, SchemaReport, SubjectCheck, Verdict};
+use std::collections::HashSet;
 
 const MAX_FIX_ROUNDS: usize = 20;
 const MAX_REASON_CHARS: usize = 600;
@@ -74,6 +75,7 @@ impl Check {
             Review { renames: review.renames.clone(), examples: ExampleSearch::none(), reporter: &Silent, ..*review };
         let mut unused = self.rename.clone();
         let mut left = Vec::new();
+        let mut edited = HashSet::new();
         // The fix of a file can be proven only after those of its imports.
         for _ in 0..MAX_FIX_ROUNDS {
             left.clear();
@@ -84,6 +86,7 @@ impl Check {
                         note(&format!("fixed {}", report.source));
                         fix.shown.lines().for_each(|line| note(&format!("  {}", line.replace('\t', "    "))));
                         unused.retain(|rename| !fix.renames.contains(rename));
+                        edited.insert(report.source.clone());
                         has_edited = true;
                     }
                     Ok(None) => {}
@@ -95,7 +98,8 @@ impl Check {
             }
         }
         for (source, why) in &left {
-            note(&format!("{source} is not fixed: {}", registrar_text::shorten(&why.to_string(), MAX_REASON_CHARS)));
+            let state = if edited.contains(source) { "needs more than that edit" } else { "is not fixed" };
+            note(&format!("{source} {state}: {}", registrar_text::shorten(&why.to_string(), MAX_REASON_CHARS)));
         }
         for rename in unused {
             note(&format!(

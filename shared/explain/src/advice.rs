@@ -137,7 +137,7 @@ impl Advised {
     pub fn remedy(&self, cause: &Cause) -> Option<String> {
         let cures = &self.edits.first()?.cures;
         let (_, what) = cures.iter().find(|(site, _)| *site == cause.site)?;
-        let others = if cures.len() > 1 { ", together with the other edits" } else { "" };
+        let others = if cures.iter().any(|(_, other)| other != what) { ", together with the other edits" } else { "" };
         Advice::Accepted(format!("{what}{others}")).lines().pop()
     }
 

@@ -67,7 +67,7 @@ pub struct Probe {
     pub type_name: String,
     /// The way from the top. For Protobuf, the fields that are set together.
     pub route: Vec<Step>,
-    /// The value at its end as JSON, if it takes a certain one.
+    /// The value at its end as JSON, if it takes a certain one. For a Protobuf map, an object names a key.
     pub value: Option<String>,
 }
 

@@ -199,15 +199,16 @@ fn incompatible(subject: &Subject, messages: &[String]) -> String {
 }
 
 fn forbidden(Forbidden { action, resource, grants }: &Forbidden) -> String {
-    let needed = match &grants[..] {
-        [] => String::new(),
-        [only] => format!("; it needs the grant {only}"),
-        [full, lesser, ..] => format!("; it needs the grant {full}, or {lesser} to use a schema that is there already"),
-    };
     let action = action.name();
-    match resource {
-        Some(resource) => format!("User is denied operation {action} on {resource}{needed}"),
-        None => format!("User is denied operation {action} on a subject that the request reaches"),
+    match (resource, &grants[..]) {
+        (Some(resource), []) => format!("User is denied operation {action} on {resource}"),
+        (Some(resource), [only]) => {
+            format!("User is denied operation {action} on {resource}; it needs the grant {only}")
+        }
+        (Some(resource), [full, lesser, ..]) => format!(
+            "User is denied operation {action} on {resource}; it needs the grant {full}, or {lesser} to use a schema that is there already"
+        ),
+        (None, _) => format!("User is denied operation {action} on a subject that the request reaches"),
     }
 }
 

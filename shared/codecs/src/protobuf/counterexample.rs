@@ -105,6 +105,9 @@ fn telling(field: &Field, made: Value, wanted: Option<Value>) -> Value {
         (Value::Array(items), None) if field.kind == Kind::String => [items, vec!["another".into()]].concat().into(),
         (Value::Array(items), None) => [items.clone(), items].concat().into(),
         (Value::Array(_), Some(wanted)) => vec![wanted].into(),
+        (Value::Object(entries), Some(Value::Object(wanted))) => {
+            wanted.keys().cloned().zip(entries.into_values()).collect()
+        }
         (Value::Object(entries), Some(wanted)) if matches!(field.count, Count::Map(_)) => {
             entries.into_iter().map(|(key, _)| (key, wanted.clone())).collect()
         }

@@ -52,7 +52,7 @@ impl Lookup {
         };
         let strictness = if schema_type == SchemaType::Json { ", latest.compatibility.strict=false" } else { "" };
         Ok(is_branch.then(|| Advice::Note(format!(
-            "The subject is a union of event types, and the producer has sent the schema of one of them; set auto.register.schemas=false{strictness} and use.latest.version=true in the producer."
+            "The subject is a union of event types, and this schema is one of them; set auto.register.schemas=false{strictness} and use.latest.version=true in the producer."
         ))))
     }
 

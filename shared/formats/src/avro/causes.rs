@@ -223,6 +223,9 @@ impl<'a> Walk<'a> {
                 Some(Edit::Optional),
             ),
         };
+        if prop(&self.reader.node(field.schema).props, "default").is_some() {
+            cause.doubt = Some(format!("the default of {name} has no effect inside its type, and belongs beside it"));
+        }
         cause.field = Some(field.name.clone());
         cause
     }
@@ -249,6 +252,14 @@ impl<'a> Walk<'a> {
         Some(cause)
     }
 
+    /// Whether the reader's type is one of the writer's union, so that the other branches are not renamed to it.
+    fn reads_another_branch(&self, visit: &Visit<'_>) -> bool {
+        let Some(SchemaKind::Union(branches)) = visit.parent.map(|at| self.writer.kind(self.visits[at].pair.1)) else {
+            return false;
+        };
+        branches.iter().any(|&id| name_of(self.writer, id) == name_of(self.reader, visit.pair.0))
+    }
+
     fn add_break(&mut self, visit: &Visit<'_>, finding: &Finding) {
         if self.is_full() {
             return;
@@ -258,6 +269,9 @@ impl<'a> Walk<'a> {
         let (cause, path) = match (finding.cause, self.reader.kind(visit.pair.0), visit.holder) {
             (findings::Cause::MissingDefault(at), SchemaKind::Record(record), _) => {
                 (self.missing_field(visit.pair, &record.fields[at]), format!("/fields/{at}"))
+            }
+            (findings::Cause::Name, ..) if self.reads_another_branch(visit) => {
+                (self.type_change(visit, ""), "/name".to_owned())
             }
             (findings::Cause::Name, ..) => {
                 let alias = if new.contains('.') && !old.contains('.') { format!(".{old}") } else { old.to_owned() };

@@ -215,8 +215,18 @@ fn has_same_type(new: &Declaration, old: &Declaration) -> bool {
 }
 
 /// Returns a value of the writer's type that the reader's does not hold, although both have one encoding.
-fn unfit_value(reader: &Declaration, writer: &Declaration) -> Option<&'static str> {
-    match (*type_words(writer).last()?, *type_words(reader).last()?) {
+fn unfit_value(reader: &Declaration, writer: &Declaration) -> Option<String> {
+    let (read, written) = (type_words(reader), type_words(writer));
+    if let (["map", read_key, _], ["map", written_key, _]) = (&read[..], &written[..])
+        && let Some(key) = unfit_scalar(read_key, written_key)
+    {
+        return Some(format!("{{\"{}\": null}}", key.trim_matches('"')));
+    }
+    unfit_scalar(read.last()?, written.last()?).map(str::to_owned)
+}
+
+fn unfit_scalar(reader: &str, writer: &str) -> Option<&'static str> {
+    match (writer, reader) {
         ("int64" | "uint64", "int32" | "uint32") | ("sint64", "sint32") => Some("\"4294967301\""),
         ("int32" | "int64", "uint32" | "uint64") | ("sfixed32", "fixed32") | ("sfixed64", "fixed64") => Some("-1"),
         ("uint32", "int32") | ("fixed32", "sfixed32") => Some("4294967295"),
@@ -283,6 +293,12 @@ impl Pair<'_> {
                 );
             }
             (Some(new), Some(old)) if !is_about_presence && new.kind != old.kind => {
+                // A new number would lose the old values, and the field would be required all the same.
+                if has_same_type(new, old) && [new, old].iter().any(|one| one.kind.starts_with("required ")) {
+                    return self
+                        .narrowing(number, self.direction.arrange(new, old))
+                        .or(Some(self.type_change(number, "")));
+                }
                 let is_changed = kind == Kind::FieldNumericLabelChanged || !has_same_type(new, old);
                 return is_changed.then(|| Cause {
                     edit: self.free_number().map(|free| Edit::Renumber(number, free)),
@@ -350,7 +366,21 @@ impl Pair<'_> {
                 })
             }
         };
-        self.old.numbered.iter().filter_map(loss).chain(self.unknown_symbol()).collect()
+        self.old.numbered.iter().filter_map(loss).chain(self.unknown_symbol()).chain(self.first_constant()).collect()
+    }
+
+    /// The first constant of an enum is the value of a field that is not set.
+    fn first_constant(self) -> Option<Cause> {
+        let (new, old) = (self.new.outline.fields.first()?, self.old.outline.fields.first()?);
+        // Normalization sorts a negative constant before the zero with which an enum of proto3 begins.
+        let is_only_sorted = old.number? < 0 && new.number? == 0 && self.old.numbered.contains_key(&0);
+        if self.new.outline.head.kind != "enum" || new.number == old.number || new.name == old.name || is_only_sorted {
+            return None;
+        }
+        let sentence = |name: &str| {
+            format!("{name} replaces {} as the first constant, so a field that is not set reads differently.", old.name)
+        };
+        Some(Cause { kind: "DEFAULT_CHANGED", ..self.cause(&new.name, &[], sentence) })
     }
 
     fn unknown_symbol(self) -> Option<Cause> {
@@ -389,7 +419,7 @@ impl Pair<'_> {
         }
         let value = unfit_value(reader, writer)?;
         let mut cause = self.type_change(number, ", so some values do not fit the reader");
-        cause.probe.value = Some(value.to_owned());
+        cause.probe.value = Some(value);
         Some(Cause { kind: "VALUE_DOES_NOT_FIT", ..cause })
     }
 }

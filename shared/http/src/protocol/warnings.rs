@@ -1,8 +1,12 @@
-//! The `Warning` header of a registration that is probably a mistake, although Confluent's response does not say so.
+//! The `Warning` header of a request that is probably a mistake, although Confluent's response does not say so.
 
 use registrar_formats::review::ineffective_attributes;
 use registrar_text::shorten;
 use serde::de::IgnoredAny;
+
+/// The operations whose body is a schema in its envelope.
+pub(crate) const TAKING_SCHEMAS: [&str; 5] =
+    ["registerSchema", "lookUpSchema", "checkCompatibility", "checkCompatibilityWithVersion", "validateSchema"];
 
 /// Gateways limit the size of headers.
 const MAX_NAMED: usize = 3;
@@ -35,7 +39,7 @@ pub(crate) fn about_envelope(body: &[u8]) -> Option<Box<str>> {
             .iter()
             .any(|start| text.starts_with(start.as_bytes())),
     };
-    is_schema.then(|| header("The body is a schema without its envelope, so it was not registered; send its text as a string in the member 'schema'"))
+    is_schema.then(|| header("The body is a schema without its envelope, so it was not read; send its text as a string in the member 'schema'"))
 }
 
 /// Returns the warning for the attributes of an Avro text that have no effect.

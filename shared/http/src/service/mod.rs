@@ -24,6 +24,7 @@ use crate::protocol::query::Query;
 use crate::protocol::refusal::Refusal;
 use crate::protocol::reply::Reply;
 use crate::protocol::response_limit::ResponseRoom;
+use crate::protocol::warnings;
 use crate::protocol::{caching, context_prefix, cursor, media_type, path, request_id};
 use crate::telemetry::Watch;
 use crate::{Access, HttpOptions, ResponseCacheOptions, Visitor};
@@ -283,8 +284,9 @@ impl HttpService {
             }
             (Err(failure), ..) => self.refuse(parts, failure, route),
         };
-        let registers = sender.get().is_some() && route.is_some_and(|route| route.about.id == "registerSchema");
-        if registers { refused.warning(crate::protocol::warnings::about_envelope(&body)) } else { refused }
+        let takes_schema =
+            sender.get().is_some() && route.is_some_and(|route| warnings::TAKING_SCHEMAS.contains(&route.about.id));
+        if takes_schema { refused.warning(warnings::about_envelope(&body)) } else { refused }
     }
 
     /// Responds to a held request as to one that has just arrived, since its caller may have lost key or permissions meanwhile.

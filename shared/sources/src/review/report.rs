@@ -109,8 +109,8 @@ impl SchemaReport {
         all.extend(explained_lines(&self.source, self.findings.iter().chain(&self.warnings), &self.advice, style));
         let has_own_lines = self.findings.is_empty() || all.len() > 1;
         if has_own_lines
-            && self.warnings.is_empty()
             && let Some(order) = self.upgrade
+            && (self.warnings.is_empty() || order != UpgradeOrder::Any)
         {
             all.push(format!("  {}", order.sentence()));
         }

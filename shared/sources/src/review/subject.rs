@@ -8,10 +8,11 @@ use crate::registered::{self, Depth, cause_first};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use http::StatusCode;
-use registrar_api::{ErrorCode, Validation};
+use registrar_api::{ErrorCode, SchemaString, Validation};
 use registrar_client::{Call, Error, RegistryClient, Transport, calls, is_unknown_route};
+use registrar_explain::missing::Lookup;
 use registrar_explain::{REGISTRY_FLAGS, for_caller};
-use registrar_model::{Level, Policy};
+use registrar_model::{Level, Policy, Subject};
 use serde_json::{Value, json};
 
 const REFUSED: &str = "REFUSED_BY_REGISTRY";
@@ -168,6 +169,17 @@ impl<'a> SubjectCheck<'a> {
         });
         report.advice.confirm(&self.client.typed(), &dry_run).await?;
         report.name_remedies();
+        if report.verdict == Verdict::Incompatible {
+            let schema = SchemaString {
+                schema_type: new.own.schema_type.name().into(),
+                schema: new.own.text.clone().into(),
+                ..SchemaString::default()
+            };
+            let sent = Lookup { subject: Subject::parse(self.subject), schema, normalize: false, had_contract: false };
+            if let Some(mistake) = sent.usual_mistake(&self.client.typed()).await? {
+                report.advice.ways_out.insert(0, mistake);
+            }
+        }
         for_caller(
             &self.client.typed(),
             &self.review.reporter.given_flags(&REGISTRY_FLAGS),
