@@ -32,6 +32,13 @@ def test_init_leaves_out_what_would_stop_a_push(online, tmp_path):
     assert "changes: 0," in said(online("push", "address/1.json"))
 
 
+def test_init_keeps_the_namesake_of_a_file_that_it_leaves_out(online, tmp_path):
+    write(tmp_path, {"a.avsc": "{", "good/a.avsc": record("A"), "good/b.avsc": record("B")})
+    said(online("init"))
+    said(online("push"))
+    assert Registry(online.url).get("/subjects") == ["A", "B"]
+
+
 def documents(base, address):
     files = {"common/address.json": ADDRESS, "events/parcel.json": closed(to={"$ref": address}),
              "events/route.json": closed(load={"$ref": "parcel.json"})}

@@ -89,3 +89,20 @@ def test_a_pull_after_a_producer_has_one_file_for_both_spellings(online, tmp_pat
     assert Registry(online.url).do("POST", SHARED + "/versions", proto(MONEY))["version"] == 2
     said(online("pull", "*", "--to=out"))
     assert "changes: 0," in said(online("push", "out"))
+
+
+def test_options_that_the_latest_version_lacks_are_named(online, tmp_path):
+    text = ('syntax = "proto3"; import "google/protobuf/descriptor.proto"; message M { string a = 1%s; }'
+            "extend google.protobuf.FieldOptions { bool personal = 50001; }")
+    for option, is_warned in [(" [(personal) = true]", False), ("", False), (" [(personal) = true]", True)]:
+        write(tmp_path, {"m.proto": text % option})
+        assert ("lacks its custom options" in said(online("push"))) == is_warned
+    assert "personal" in said(online("diff", "subject:m.proto", "m.proto"))
+
+
+def test_another_first_constant_is_no_spelling(online, tmp_path):
+    text = 'syntax = "proto2"; enum E { %s } message M { optional E e = 1; }'
+    write(tmp_path, {"m.proto": text % "A = 1; B = 2;"})
+    said(online("push"))
+    Registry(online.url).do("POST", "/subjects/m.proto/versions", proto(text % "B = 2; A = 1;"))
+    assert "OLDER_VERSION" in said(online("push"), 3)

@@ -96,8 +96,9 @@ fn drop_spellings(found: &mut Vec<Change>, old: &LinkedSchema, new: &LinkedSchem
         (true, false) => (new, old),
         _ => return,
     };
-    if version.likeness_to(file) == Likeness::Same {
-        found.clear();
+    match version.likeness_to(file) {
+        Likeness::Same => found.clear(),
+        Likeness::Stripped => found.retain(|change| change.aspect.as_deref() == Some("options")),
+        Likeness::Different => found.retain(|change| !is_of_java(change)),
     }
-    found.retain(|change| !is_of_java(change));
 }

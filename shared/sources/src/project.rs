@@ -75,7 +75,11 @@ enum Strategy {
 /// A pattern of paths. One without a slash matches a name at any depth, and one that matches a folder matches all that is in it.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(try_from = "String")]
-pub struct Glob(Pattern);
+pub struct Glob {
+    pattern: Pattern,
+    /// It is written with `//` in front, and does not begin anew at each root.
+    is_from_top: bool,
+}
 
 #[derive(Deserialize)]
 #[serde(try_from = "String")]
@@ -118,7 +122,9 @@ impl TryFrom<String> for Glob {
     fn try_from(text: String) -> Result<Self, String> {
         let bare = text.trim_start_matches("./").trim_end_matches('/');
         let anchored = if text.trim_end_matches('/').contains('/') { bare.to_owned() } else { format!("**/{bare}") };
-        Pattern::new(anchored.trim_start_matches('/')).map(Self).map_err(|error| format!("{text}: {}", error.msg))
+        let pattern =
+            Pattern::new(anchored.trim_start_matches('/')).map_err(|error| format!("{text}: {}", error.msg))?;
+        Ok(Self { pattern, is_from_top: text.starts_with("//") })
     }
 }
 
@@ -223,7 +229,7 @@ impl Section {
             only_members("rules", rules.as_ref(), ["domainRules", "migrationRules", "encodingRules"])?;
         }
         let check = |rule: &SubjectRule| {
-            rule.templates().map(drop).map_err(|why| format!("the rule for {} {why}", rule.files.0))
+            rule.templates().map(drop).map_err(|why| format!("the rule for {} {why}", rule.files.pattern))
         };
         self.subjects.iter().try_for_each(check)
     }
@@ -407,9 +413,10 @@ impl Project {
         let options = MatchOptions { require_literal_separator: true, ..MatchOptions::new() };
         let start = self.folder.clone().or_else(|| std::env::current_dir().ok());
         let bases = start.iter().map(PathBuf::as_path).chain([root]).chain(self.roots().iter().map(PathBuf::as_path));
+        let bases = bases.take(if glob.is_from_top { 1 } else { usize::MAX });
         let mut paths = bases.filter_map(|base| file.strip_prefix(base).ok()).flat_map(Path::ancestors);
         paths.any(|path| {
-            !path.as_os_str().is_empty() && glob.0.matches_with(&with_slashes(&without_dots(path)), options)
+            !path.as_os_str().is_empty() && glob.pattern.matches_with(&with_slashes(&without_dots(path)), options)
         })
     }
 

@@ -40,8 +40,9 @@ const HINTS: &str = r#"# context = "shop"
 /// already, so it keeps the subjects that `registrar push FOLDER` gives them, and `reporter` takes a line for each that must change.
 pub fn first_project_file(folder: &Path, reporter: &'static dyn Reporter) -> Result<(String, usize), Error> {
     let top = real_path(folder)?;
+    let files = FileTree::Disk.files_below(&top)?;
     let mut draft =
-        Draft { folder, build: BuildFolders::below(&top, reporter)?, top, left_out: LeftOut::new(), reporter };
+        Draft { folder, build: BuildFolders::below(&top, reporter)?, top, files, left_out: LeftOut::new(), reporter };
     draft.leave_out(left_out::unreadable(&draft.search()?, &draft.top)?);
     for find in [left_out::repeated, left_out::unlinked] {
         let found = find(draft.search()?.list(&FileTree::Disk, "", folder)?);
@@ -75,6 +76,7 @@ struct Draft<'a> {
     folder: &'a Path,
     /// The real path of that folder.
     top: PathBuf,
+    files: Vec<PathBuf>,
     build: BuildFolders,
     left_out: LeftOut,
     reporter: &'static dyn Reporter,
@@ -104,8 +106,16 @@ impl Draft<'_> {
         self.search_by(&(line("include", declared.collect(), "") + &self.exclusions()))
     }
 
+    /// Returns a glob for this path alone, although a root may have one of the same name.
+    fn glob(&self, path: &Path) -> String {
+        let below = path_below(path, &self.top);
+        let mut others = self.files.iter().flat_map(|file| file.ancestors().take_while(|above| *above != self.top));
+        let start = if others.any(|other| other.ends_with(&below) && other != path) { "//" } else { "/" };
+        format!("{start}{}", Pattern::escape(&below))
+    }
+
     fn exclusions(&self) -> String {
-        let glob = |path: &PathBuf| format!("/{}", Pattern::escape(&path_below(path, &self.top)));
+        let glob = |path: &PathBuf| self.glob(path);
         let of_build = self.build.excluded.iter().map(glob);
         if self.left_out.is_empty() {
             return line("exclude", of_build.collect(), "drafts");

@@ -4,7 +4,6 @@ use super::{Action, Push, Step};
 use crate::registered;
 use crate::review::{Finding, SchemaReport, Verdict};
 use registrar_client::{Error, Transport, calls};
-use registrar_formats::review::Likeness;
 use registrar_text::date_time;
 use serde_json::{Value, json};
 
@@ -38,7 +37,7 @@ impl Push<'_> {
             let has_same_contract = contract(&old) == contract(&new);
             if has_same_contract && old["schema"] == new["schema"] && old["references"] == new["references"] {
                 (version, id) = self.restored(step).await?;
-            } else if !has_same_contract || self.likeness_of(step, latest).await? == Likeness::Different {
+            } else if !has_same_contract || !self.stands_for_file(step, latest).await? {
                 self.overtaken(step, version, latest).await?;
                 if step.action == Action::Update {
                     return Ok(());

@@ -6,7 +6,7 @@ use crate::settings::Settings;
 use crate::text::{LinkedSchema, SchemaText};
 use registrar_api::Schema;
 use registrar_client::{Error, calls};
-use registrar_formats::review::{JAVA_STRING, Likeness};
+use registrar_formats::review::{JAVA_STRING, Likeness, enums_with_moved_default};
 use registrar_model::SchemaType;
 use serde_json::Value;
 use std::cell::Cell;
@@ -15,10 +15,29 @@ use std::cell::Cell;
 const MAX_READ: usize = 20;
 
 impl Push<'_> {
-    pub(super) async fn likeness_of(&self, step: &Step, version: u32) -> Result<Likeness, Error> {
-        Ok(registered::numbered(self.client, &step.subject, version)
-            .await?
-            .likeness_to(&self.graph.units[step.unit].schema))
+    async fn likeness_of(&self, step: &Step, version: u32) -> Result<Likeness, Error> {
+        let (registered, file) =
+            (registered::numbered(self.client, &step.subject, version).await?, &self.graph.units[step.unit].schema);
+        let likeness = registered.likeness_to(file);
+        if likeness == Likeness::Different {
+            return Ok(likeness);
+        }
+        // Normalizing sorts the constants of an enum, but no client puts another one first.
+        let (moved, moved_in_file) =
+            (enums_with_moved_default(&registered.parsed()?), enums_with_moved_default(&file.parsed()?));
+        Ok(if moved.iter().all(|name| moved_in_file.contains(name)) { likeness } else { Likeness::Different })
+    }
+
+    /// Nothing tells the options that a producer has dropped from those that an author has removed, so the user is warned.
+    pub(super) async fn stands_for_file(&self, step: &Step, latest: u32) -> Result<bool, Error> {
+        let likeness = self.likeness_of(step, latest).await?;
+        if likeness == Likeness::Stripped {
+            self.options.reporter.warn(&format!(
+                "{}: version {latest} of {} lacks its custom options, as a producer's does; to get them back, change the file or delete that version",
+                step.file, step.subject
+            ));
+        }
+        Ok(likeness != Likeness::Different)
     }
 
     /// Returns the version and id of a file that no lookup finds.
