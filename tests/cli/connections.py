@@ -55,6 +55,7 @@ def basic(user_info):
 def answers_and_retries():
     write("a.avsc", '"int"')
     old_subject = [(404, {"error_code": 40401}), (200, {"compatibilityLevel": "FULL"}), (200, [1]), (200, [1]), (200, {"schema": '"long"'})]
+    advice = [NO_ROUTE] * 3
     for line, answers, status, shown in (
         ("health", [BUSY, HANG_UP, (429, {}), EMPTY], 0, "healthy"),
         ("health --retries 1", [BUSY, BUSY], 6, "503"),
@@ -72,8 +73,8 @@ def answers_and_retries():
         ("subjects", [(200, ["a"]), (200, ["b\x1b"]), EMPTY], 0, "a\nb \n"),
         ("subjects", [(200, [], ("Link", '<?cursor=x>; rel="next"')), (200, ["b"])], 0, "b\n"),
         ("register a a.avsc", [BUSY, (200, {"id": 7})], 0, "id  7\n"),
-        ("check a.avsc --subject a", [NO_ROUTE, NO_ROUTE, *old_subject, NO_ROUTE, NO_ROUTE], 3, "TYPE_MISMATCH"),
-        ("check a.avsc --subject a", [NO_ROUTE, (200, {"is_compatible": True}), (200, {}), *old_subject, NO_ROUTE, NO_ROUTE], 0, "verdict counts"),
+        ("check a.avsc --subject a", [NO_ROUTE, NO_ROUTE, *old_subject, *advice, NO_ROUTE, NO_ROUTE], 3, "TYPE_MISMATCH"),
+        ("check a.avsc --subject a", [NO_ROUTE, (200, {"is_compatible": True}), (200, {}), *old_subject, *advice, NO_ROUTE, NO_ROUTE], 0, "verdict counts"),
         ("check a.avsc --subject a", [NO_ROUTE, (200, {"is_compatible": False, "messages": ["own rule"]}), (200, {}), (403, {}), NO_ROUTE, NO_ROUTE],
          3, "own rule"),
     ):

@@ -32,9 +32,9 @@ impl AliasFlag {
         subject: &SubjectName,
         members: &[&str],
     ) -> Result<(), Failure> {
-        let config = match client.call(calls::setting(Setting::Config, subject)).await {
+        let config = match client.typed().call(calls::setting(Setting::Config, subject)).await {
             Ok(config) => config,
-            Err(failure) if failure.exit == Exit::NotFound => return Ok(()),
+            Err(failure) if failure.is_not_found() => return Ok(()),
             Err(failure) if self.follow_alias => {
                 note(&format!("it is unknown whether {subject} is an alias: {failure}"));
                 return Ok(());
@@ -42,7 +42,7 @@ impl AliasFlag {
             Err(failure) => {
                 let why =
                     format!("{failure}; nothing is changed, since {subject} may be an alias (--follow-alias goes on)");
-                return Err(failure.exit.because(why));
+                return Err(Failure::from(failure).exit.because(why));
             }
         };
         let named = Subject::parse(&subject.to_string());

@@ -11,7 +11,7 @@ use http::StatusCode;
 use registrar_api::{ErrorCode, SchemaString, Validation};
 use registrar_client::{Call, Error, RegistryClient, Transport, calls, is_unknown_route};
 use registrar_explain::missing::Lookup;
-use registrar_explain::{REGISTRY_FLAGS, for_caller};
+use registrar_explain::{Advised, REGISTRY_FLAGS, for_caller};
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Value, json};
 
@@ -156,7 +156,11 @@ impl<'a> SubjectCheck<'a> {
         let earlier = registered::versions_where(self.client, self.subject, depth, is_in_group).await?;
         let mut report =
             rules.judge(&History { settings: self.settings.clone(), ..History::new(new.clone(), earlier) })?;
-        self.confirm_advice(new, &mut report).await?;
+        if let Err(failure) = self.confirm_advice(new, &mut report).await {
+            self.review.reporter.note(&format!("no advice is given, since it could not be confirmed: {failure}"));
+            report.advice = Advised::default();
+            report.name_remedies();
+        }
         Ok(report)
     }
 
