@@ -64,7 +64,7 @@ async fn a_file_is_checked_and_registered(table: TestTable) {
         ("register", "int32 b = 1", 303, ""),
         ("check", "int32 b = 1", 200, "It is registered already , as version 1"),
         ("check", "int32 b", 200, "Parse failed"),
-        ("check", "string b = 1", 200, "the field as it was, and a new field with a new number"),
+        ("check", "string b = 1", 200, "A.b with a new number, and 1 reserved"),
         ("register", "string b = 1", 409, "What BACKWARD would accept"),
     ] {
         let part =

@@ -8,8 +8,8 @@ use crate::{Answer, Ask};
 
 /// The key of every request. An open registry ignores it.
 pub(crate) const ADMINISTRATOR: TestKey = TestKey::new(1, 1);
-/// The key that rows rotate and revoke.
-const VIEWER: TestKey = TestKey::new(2, 2);
+/// The key that rows rotate and revoke, or name as their sender.
+pub(crate) const VIEWER: TestKey = TestKey::new(2, 2);
 
 /// The sender of a request.
 #[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]

@@ -8,7 +8,10 @@ use registrar_harness::schemas::record_of;
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::caller::{ADMINISTRATOR, Caller};
+use crate::caller::{ADMINISTRATOR, Caller, VIEWER};
+
+/// The end of a request line whose sender is not the administrator.
+const AS_VIEWER: &str = " as viewer";
 
 /// One operation: requests before it, its request, and the answers that it may get.
 #[derive(Clone, Debug, Deserialize)]
@@ -85,7 +88,7 @@ impl Ask {
     /// Method, and path with its query.
     pub(crate) fn target(&self) -> (&str, &str) {
         let (Self::Bare(line) | Self::With(line, _)) = self;
-        line.split_once(' ').unwrap_or((line, ""))
+        line.trim_end_matches(AS_VIEWER).split_once(' ').unwrap_or((line, ""))
     }
 
     /// The request as sent.
@@ -110,8 +113,10 @@ impl Ask {
             }
         };
         let (method, path) = self.target();
+        let (Self::Bare(line) | Self::With(line, _)) = self;
+        let key = if line.ends_with(AS_VIEWER) { VIEWER } else { ADMINISTRATOR };
         let request = Request::builder().method(method).uri(path).header("content-type", "application/json");
-        request.header("x-request-id", "faults").header("x-api-key", ADMINISTRATOR.header()).body(body).unwrap()
+        request.header("x-request-id", "faults").header("x-api-key", key.header()).body(body).unwrap()
     }
 }
 
