@@ -5,7 +5,7 @@ use crate::output::note;
 use crate::sources::SubjectName;
 use clap::Args;
 use registrar_client::calls::{self, Setting};
-use registrar_client::{RegistryClient, Transport};
+use registrar_client::{ErrorKind, RegistryClient, Transport};
 use registrar_model::Subject;
 
 #[derive(Debug, Args)]
@@ -34,7 +34,10 @@ impl AliasFlag {
     ) -> Result<(), Failure> {
         let config = match client.typed().call(calls::setting(Setting::Config, subject)).await {
             Ok(config) => config,
-            Err(failure) if failure.is_not_found() => return Ok(()),
+            // A registry without settings for subjects has no aliases.
+            Err(failure) if failure.is_not_found() || matches!(failure.kind, ErrorKind::UnknownRoute(_)) => {
+                return Ok(());
+            }
             Err(failure) if self.follow_alias => {
                 note(&format!("it is unknown whether {subject} is an alias: {failure}"));
                 return Ok(());

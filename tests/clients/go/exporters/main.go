@@ -88,6 +88,8 @@ func main() {
 	must(exporters.ResumeExporterByName(ctx, name).Execute())
 	same(status(exporters.ResumeExporterByName(ctx, name).Execute()), 409)
 	arrives(":.eu:orders")
+	// The state is stored after the copy.
+	until("RUNNING", func() bool { return *state().State == "RUNNING" })
 	last := state()
 	same([]any{*last.State, last.GetTrace(), *last.Offset > 0, *last.Ts > 0}, []any{"RUNNING", "", true, true})
 

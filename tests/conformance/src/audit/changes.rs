@@ -44,6 +44,7 @@ pub(super) enum Change {
     Deks,
     Exporter,
     Feed,
+    FirstId,
     Keys,
     Policy,
 }
@@ -95,6 +96,7 @@ impl Pair<'_> {
             ["DEK", _] => vec![(partition(sk.split('\u{1}').next().unwrap_or_default()), Change::Deks)],
             ["EXP"] if sk.starts_with("D#") => vec![(partition(""), Change::Exporter)],
             ["FEED"] if self.differs("fd") => vec![(partition(""), Change::Feed)],
+            ["META"] if self.differs("fi") => vec![(partition(""), Change::FirstId)],
             ["POL"] => vec![(partition(""), Change::Policy)],
             ["CTX"] if !is_kept || self.differs("ds") => vec![(partition(&format!(":{sk}:")), Change::Context)],
             ["CFG", "", "0"] => {

@@ -73,6 +73,7 @@ impl Event {
             )
             | ("feedSwitchedOn" | "feedSwitchedOff", Change::Feed)
             | ("keyCreated" | "keyRotated" | "keyRevoked" | "keyRestored", Change::Keys)
+            | ("idsReserved", Change::FirstId)
             | ("policyChanged", Change::Policy) => true,
             _ => false,
         };
