@@ -21,14 +21,14 @@ def get(registry, path, headers=None):
     return Http(registry.url).get(path, headers=headers)
 
 
-def register(registry, subject, headers=None):
-    return Http(registry.url).post("/subjects/%s/versions" % subject, SCHEMA, headers=headers).status
+def register(registry, subject, headers=None, schema=SCHEMA):
+    return Http(registry.url).post("/subjects/%s/versions" % subject, schema, headers=headers).status
 
 
-def rights(registry, headers=None):
+def rights(registry, headers=None, schema=SCHEMA):
     """Returns the statuses of a registration in `orders-*`, a read there, and a registration elsewhere."""
-    return (register(registry, "orders-value", headers), get(registry, "/subjects/orders-value/versions", headers).status,
-            register(registry, "other", headers))
+    return (register(registry, "orders-value", headers, schema), get(registry, "/subjects/orders-value/versions", headers).status,
+            register(registry, "other", headers, schema))
 
 
 def principal(registry, headers=None):

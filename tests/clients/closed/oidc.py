@@ -42,7 +42,8 @@ def algorithms_and_claims():
             ("another scope gives nothing", "guest", "registry", (403, 403, 403)),
             ("another audience is refused", "elsewhere", "registry:write", (401, 401, 401)),
         ):
-            checks.equal(rights(server, bearer(issuer.token(client, scope))), expected, what)
+            new_schema = {"schema": '{"type": "int", "case": "%s"}' % what}
+            checks.equal(rights(server, bearer(issuer.token(client, scope)), new_schema), expected, what)
         checks.equal(issuer.fetches(), 1, "one fetch serves all tokens")
 
 
