@@ -91,13 +91,15 @@ def compilations() -> list[Stage]:
 
 def with_program() -> list[Stage]:
     """These drive the program from outside."""
-    integration = f"{PYTEST} tests/integration --ignore {HELM}"
+    # In one stage, these would reach its time limit on a slow machine.
+    halves = [f"{PYTEST} tests/integration --ignore {HELM} --ignore-glob '*/integration/test_[{others}]*.py'" for others in ("p-z", "a-o")]
     messages = f"{PYTEST} tests/messages --ignore tests/messages/test_kcat.py"
     transfer = f"{PYTEST} -s tests/transfer"
     no_cases = f"echo {quote(f'left out: there is no {SHARED}/cases')}; exit {LEFT_OUT}"
     return [
         Stage("process", ["python tests/serve/durability/process.py"], needs=PROGRAM, core=True),
-        Stage("integration", sample=[f"{integration} -m 'not long'"], long=[integration], tools=["curl"], needs=PROGRAM),
+        *(Stage(name, sample=[f"{half} -m 'not long'"], long=[half], tools=["curl"], needs=PROGRAM)
+          for name, half in zip(("integration", "integration-2"), halves, strict=True)),
         Stage("messages", sample=[messages], long=[f"REGISTRAR_LONG=1 {messages}"], needs=PROGRAM),
         Stage("protobuf-suite", long=[f"{PYTEST} -s tests/codecs/test_protobuf_suite.py"], tools=["node-codecs", "glibc"], needs=PROGRAM),
         Stage("avro-java", long=[f"{PYTEST} -s tests/codecs/test_avro_resolution.py"], tools=["java-avro-7.9.5"], needs=PROGRAM),
