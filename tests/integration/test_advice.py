@@ -296,3 +296,9 @@ def test_an_edited_file_that_keeps_a_warning_is_not_called_unfixed(registrar, tm
     write(tmp_path, {"old.avsc": record("Trip", at=millis), "new.avsc": record("Trip", at=micros, stops="int")})
     printed = said(registrar("check", "new.avsc", "--against=old.avsc", "--fix"))
     assert "needs more than that edit" in printed and "not fixed" not in printed
+
+
+def test_a_field_that_is_read_through_an_alias_gets_its_example(registrar, tmp_path):
+    renamed = record("Trip") | {"fields": [{"name": "length", "type": "int", "aliases": ["metres"]}]}
+    write(tmp_path, {"old.avsc": record("Trip", metres=["null", "int"]), "new.avsc": renamed})
+    assert report_of(registrar, "check", "new.avsc", "--against=old.avsc")["findings"][0]["example"]["message"] == {"metres": None}

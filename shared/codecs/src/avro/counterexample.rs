@@ -8,7 +8,7 @@ use crate::limits::schema_json;
 use crate::text::Json;
 use crate::{AvroJson, Frame, JsonOptions, example};
 use registrar_formats::Budget;
-use registrar_formats::review::Cause;
+use registrar_formats::review::{Cause, Step};
 
 impl AvroCodec {
     pub(crate) fn counterexample(&self, reader: &Self, cause: &Cause, budget: &mut Budget) -> Option<Counterexample> {
@@ -26,7 +26,13 @@ impl AvroCodec {
             // Another cause may fail first, so the error is taken from a reader that has only the fields on the way.
             let way = cause.field.as_deref().unwrap_or_default();
             let error = read(&reader.narrowed(way)?).err()?;
-            if !error.lies_within(way.split_terminator('.')) {
+            // An error names a field that is read through an alias as the writer does.
+            let mut written = cause
+                .probe
+                .route
+                .iter()
+                .filter_map(|step| if let Step::Member(name) = step { Some(name.as_str()) } else { None });
+            if !error.lies_within(way.split_terminator('.').map(|name| written.next().unwrap_or(name))) {
                 return None;
             }
             reading = Err(error);
