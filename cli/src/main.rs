@@ -26,6 +26,7 @@ use arguments::Arguments;
 use commands::{serve, upgrade};
 use failure::Failure;
 use registrar_settings::{Values, declared, unknown_variables};
+use std::io::IsTerminal;
 use std::process::ExitCode;
 
 /// The allocator of the C library is slower, and keeps freed memory for each thread, so memory would grow with the number of
@@ -44,7 +45,7 @@ fn main() -> ExitCode {
     match done {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            output::note(&error.message);
+            output::note(&if std::io::stderr().is_terminal() { error.for_person() } else { error.message });
             ExitCode::from(error.exit as u8)
         }
     }
@@ -52,8 +53,12 @@ fn main() -> ExitCode {
 
 /// Starts the log of a command that has no configuration, and warns of mistyped variables.
 fn start_tool() -> Result<(), Failure> {
-    let values =
-        Values::from_variables(|about| about.name == declared::RUST_LOG.name(), |name| std::env::var(name).ok());
+    // A person has just asked for the change, and needs no audit line about it.
+    let levels = std::io::stderr().is_terminal().then(|| "info,registrar::audit=warn".to_owned());
+    let values = Values::from_variables(
+        |about| about.name == declared::RUST_LOG.name(),
+        |name| std::env::var(name).ok().or_else(|| levels.clone().filter(|_| name == declared::RUST_LOG.name())),
+    );
     registrar_server::start_log(&values.map_err(|error| error.to_string())?);
     for warning in unknown_variables(std::env::vars_os()) {
         output::note(&format!("warning: {warning}"));

@@ -88,9 +88,27 @@ pub(crate) fn facts<'a>(object: &Value, names: impl IntoIterator<Item = &'a str>
     table(&present.map(|name| [lines([name]), plain(&object[name])]).collect::<Vec<_>>())
 }
 
-/// Writes one line to stderr. If stderr is closed, there is no other place for it.
+/// Writes one line to stderr.
 pub(crate) fn note(text: &str) {
-    let _ = writeln!(std::io::stderr(), "registrar: {}", text.replace(char::is_control, " "));
+    write_err(&format!("registrar: {}", lines([text])));
+}
+
+/// As [`note`], for a line that must not be missed although the command succeeds.
+pub(crate) fn alert(text: &str) {
+    if !std::io::stderr().is_terminal() {
+        return note(text);
+    }
+    let (start, end) = if allows_colours() { ("\x1b[1;33m", "\x1b[0m") } else { ("", "") };
+    write_err(&format!("\n{start}WARNING: {}{end}", lines([text])));
+}
+
+/// Writes text that is safe for a terminal. If stderr is closed, there is no other place for it.
+pub(crate) fn write_err(text: &str) {
+    let _ = writeln!(std::io::stderr(), "{text}");
+}
+
+pub(crate) fn allows_colours() -> bool {
+    std::env::var_os("NO_COLOR").is_none_or(|set| set.is_empty())
 }
 
 /// Returns a line for each finding, and then `summary`.

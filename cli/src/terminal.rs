@@ -1,8 +1,9 @@
 //! How the commands show what the libraries report.
 
-use crate::output::note;
+use crate::output::{lines, note, write_err};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 use registrar_client::Reporter;
+use std::io::IsTerminal;
 
 const BAR: &str = "{msg:13} {wide_bar} {pos}/{len}, {per_sec:0}, {eta} left";
 
@@ -23,6 +24,19 @@ impl Reporter for Terminal {
 
     fn warn(&self, line: &str) {
         note(&format!("warning: {line}"));
+    }
+
+    fn report(&self, report: &[String]) {
+        if *self == Self::Normal && self.is_for_person() {
+            return write_err(&lines(report));
+        }
+        for line in report {
+            self.note(line);
+        }
+    }
+
+    fn is_for_person(&self) -> bool {
+        std::io::stderr().is_terminal()
     }
 
     fn given_flags(&self, names: &[&str]) -> Vec<String> {

@@ -2,6 +2,7 @@
 
 use crate::failure::Failure;
 use crate::output::{Output, date_time, plain, table};
+use registrar_text::in_words;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -29,13 +30,18 @@ impl Output {
     /// Prints a row for each member of an object, apart from the text of a schema.
     pub(crate) fn members(self, object: &impl Serialize) -> Result<(), Failure> {
         let json = to_json(object)?;
-        self.show(&json, &members(&json))
+        self.show(&json, &self.members_table(&json))
     }
-}
 
-pub(crate) fn members(object: &Value) -> String {
-    let members = object.as_object().into_iter().flatten().filter(|(name, _)| *name != "schema");
-    table(&members.map(|(name, value)| [plain(&name.as_str().into()), cell(name, value)]).collect::<Vec<_>>())
+    pub(crate) fn members_table(self, object: &Value) -> String {
+        let label = |name: &str| match name {
+            _ if !self.is_for_person() => name.to_owned(),
+            "ts" => "written".to_owned(),
+            _ => in_words(name).replace('_', " "),
+        };
+        let members = object.as_object().into_iter().flatten().filter(|(name, _)| *name != "schema");
+        table(&members.map(|(name, value)| [plain(&label(name).into()), cell(name, value)]).collect::<Vec<_>>())
+    }
 }
 
 fn cell(name: &str, value: &Value) -> String {

@@ -15,7 +15,7 @@ async function a_check_says_why_and_what_would_be_accepted(person, { ann }) {
   assert.deepEqual(JSON.parse(await person.field('Schema').inputValue()), JSON.parse(FIRST))
   for (const [schema, results, ...expected] of [
     ['{"type": "record"', ['failed', 'not checked', 'not checked'], 'It would be refused.'],
-    [record('Note', [ID, { name: 'text', type: 'string' }]), ['passed', 'passed', 'failed'], 'What BACKWARD would accept'],
+    [record('Note', [ID, { name: 'text', type: 'string' }]), ['passed', 'passed', 'failed'], 'Why BACKWARD refuses it'],
     [SECOND.replace('text', 'password'), ['passed', 'failed', 'passed'], 'It would be refused.', 'ERROR no-secrets'],
     [SECOND, ['passed', 'passed', 'passed'], 'It would be accepted, as version 2.', 'Note.text added'],
   ]) {
@@ -47,7 +47,6 @@ async function a_schema_is_registered(person, { ann }) {
   await person.paste('Schema', SECOND)
   await person.submit('Register')
   await person.sees('The schema is registered.', 'key:ann')
-  await person.follow('new notes+')
   await person.follow('Register a version')
   await person.paste('Schema', '"string"')
   await person.submit('Register', 409)
@@ -55,10 +54,25 @@ async function a_schema_is_registered(person, { ann }) {
   assert.equal((await ann.get('/subjects/new%20notes%2B/versions/1')).schema, SECOND)
 }
 
+async function a_refusal_leads_to_its_fix(person, { ann }) {
+  await ann.register('fixed', FIRST)
+  await person.open(`register?${new URLSearchParams({ subject: 'fixed', metadata: '{"properties": {"owner": "notes"}}' })}`)
+  await person.paste('Schema', record('Note', [ID, { name: 'text', type: 'string' }]))
+  await person.submit('Register', 409)
+  assert.deepEqual([(await person.texts('.notice.bad')).length, (await person.texts('h2'))[0]], [1, 'Why BACKWARD refuses it'])
+  assert.match(await person.text('.diff .added'), /"default"/)
+  await person.submit('Apply the fix')
+  assert.deepEqual(await ann.versions('fixed'), [1])
+  await person.submit('Register')
+  const { schema, metadata } = await ann.get('/subjects/fixed/versions/2')
+  assert.deepEqual(['default' in JSON.parse(schema).fields[1], metadata.properties.owner], [true, 'notes'])
+}
+
 async function a_version_is_deprecated_and_enabled(person, { ann }) {
   await ann.register('aging', FIRST)
   await person.open('version?subject=aging')
-  for (const [button, badge, state] of [['Deprecate', 'deprecated', 'DEPRECATED'], ['Enable', 'live', 'ENABLED']]) {
+  for (const [button, badge, state] of [['Deprecate', 'deprecated', 'DEPRECATED'], ['Enable', 'enabled', 'ENABLED']]) {
+    await person.unfold('More')
     await person.submit(button)
     assert.equal(await person.text('.facts .badge'), badge)
     assert.equal((await ann.get('/subjects/aging/versions/1')).state ?? 'ENABLED', state)
@@ -74,7 +88,8 @@ async function a_delete_is_soft_then_permanent_and_needs_the_typed_name(person, 
   await ann.register('doomed', FIRST)
   await ann.register('doomed', SECOND)
   await person.open('version?subject=doomed&version=2')
-  await person.follow('Delete')
+  await person.unfold('More')
+  await person.follow('Delete the version')
   await confirm('Doomed', 'Soft-delete', 400)
   await person.sees('Nothing was deleted')
   await has([1, 2], [1, 2])
@@ -83,10 +98,12 @@ async function a_delete_is_soft_then_permanent_and_needs_the_typed_name(person, 
   await person.follow('Restore')
   await person.submit('Restore')
   await has([1, 2], [1, 2])
-  await person.follow('Delete')
+  await person.unfold('More')
+  await person.follow('Delete the subject')
   await confirm('doomed', 'Soft-delete')
   await has([], [1, 2])
-  await person.follow('Delete permanently')
+  await person.unfold('More')
+  await person.follow('Delete the subject permanently')
   await person.sees('This cannot be undone.')
   await confirm('', 'Delete permanently', 400)
   await has([], [1, 2])
@@ -136,7 +153,7 @@ async function settings_and_modes_hold_at_every_level_and_name_their_source(pers
     await person.submit('Save the configuration')
     await person.choose('Mode', mode)
     await person.submit('Save the mode')
-    await person.open(`subject?subject=${subject}`)
+    await person.open(`subject?subject=${subject}&view=settings`)
     assert.deepEqual((await person.rows('Settings in force')).slice(0, 2), [['Mode', mode, source], ['Compatibility level', level, source]])
     assert.equal((await ann.get(`/config/${subject}?defaultToGlobal=true`)).compatibilityLevel, level)
     assert.equal((await ann.get(`/mode/${subject}?defaultToGlobal=true`)).mode, mode)
@@ -154,5 +171,5 @@ async function settings_and_modes_hold_at_every_level_and_name_their_source(pers
 module.exports = [
   a_check_says_why_and_what_would_be_accepted, a_file_is_checked_and_registered, a_schema_is_registered, a_version_is_deprecated_and_enabled,
   a_delete_is_soft_then_permanent_and_needs_the_typed_name, a_draft_is_proposed_and_another_person_approves_it,
-  a_context_is_created_and_deleted, settings_and_modes_hold_at_every_level_and_name_their_source,
+  a_refusal_leads_to_its_fix, a_context_is_created_and_deleted, settings_and_modes_hold_at_every_level_and_name_their_source,
 ]

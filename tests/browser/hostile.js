@@ -21,7 +21,7 @@ const TEXTS = {
 const MAX_PRINCIPAL = 200
 const MAX_CONTEXT = 200
 const PARAMETERS = {
-  subjects: ['q', 'by', 'context', 'state', 'cursor', 'done'], subject: ['subject', 'before'],
+  subjects: ['q', 'by', 'context', 'state', 'cursor', 'done', 'sort', 'page'], subject: ['subject', 'before'],
   version: ['subject', 'version', 'view', 'cursor'], versions: ['language', 'state', 'cursor'], difference: ['subject', 'old'],
   check: ['subject', 'schema', 'references', 'metadata', 'ruleSet', 'language'],
   draft: ['subject', 'draft'], settings: ['scope'], contexts: ['name', 'description', 'context'], lookup: ['q', 'context'],
@@ -90,6 +90,7 @@ async function readEverywhere(person, text, number, { principal, id }) {
   await shows(person, text, '#q', 'td a')
   await person.loading(() => person.page.locator('td a').filter({ has: person.page.getByText(text, { exact: true }) }).click())
   assert.equal(await person.page.locator('h1').textContent(), text)
+  await person.follow('History')
   await shows(person, principal, '.timeline bdi', '.principal')
   await follow('version 2', 'h1', '.tree p', '.tree .tag')
   await follow('Text')

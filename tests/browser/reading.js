@@ -59,10 +59,12 @@ async function a_search_finds_by_each_kind(person) {
 async function the_list_switches_state_and_context_and_has_pages(person) {
   await person.open('')
   const orders = (await person.rows('Subjects')).find(([name]) => name === 'orders-value')
-  assert.match(orders.join('|'), new RegExp(`^orders-value\\|live\\|Avro\\|BACKWARD_TRANSITIVE\\|3 versions\\|${TIME}$`))
+  assert.match(orders.join('|'), new RegExp(`^orders-value\\|Avro\\|BACKWARD_TRANSITIVE\\|3\\|${TIME}$`))
+  await person.follow('Versions')
+  assert.equal((await person.texts(NAMES))[0], 'orders-value')
   await person.choose('State', 'Soft-deleted')
   await finds(person, ['carts-value'])
-  await person.choose('State', 'Live')
+  await person.choose('State', 'Not deleted')
   await person.choose('Context', '.sensors')
   await finds(person, SENSORS.slice(0, 25))
   await person.follow('Next page')
@@ -75,13 +77,19 @@ async function the_list_switches_state_and_context_and_has_pages(person) {
 async function a_subject_says_who_wrote_each_version_and_when(person, { ann }) {
   await person.open('subjects?by=name&q=or')
   await person.follow('orders-value')
+  assert.equal(await person.text('header [aria-current]'), 'Subjects')
+  await person.follow('History')
   const entries = await person.texts('.timeline > li')
   assert.equal(entries.length, 3)
-  for (const [at, [version, state, author]] of [[3, 'live latest', 'ann'], [2, 'live', 'pipeline'], [1, 'deprecated', 'ann']].entries()) {
+  for (const [at, [version, state, author]] of [[3, 'enabled latest', 'ann'], [2, 'enabled', 'pipeline'], [1, 'deprecated', 'ann']].entries()) {
     const { id, ts } = await ann.get(`/subjects/orders-value/versions/${version}`)
     const time = new Date(ts).toISOString().slice(0, 19).replace('T', ' ')
     assert(entries[at].startsWith(`version ${version} ${state} By key:${author} · ${time} UTC Avro · id ${id}`), entries[at])
   }
+  await person.follow('Settings')
+  await person.unfold('Version 3')
+  await person.follow('Version 2')
+  await person.sees('key:pipeline')
   assert.deepEqual((await person.rows('Settings in force'))[1], ['Compatibility level', 'BACKWARD_TRANSITIVE', 'subject orders-value'])
 }
 
@@ -112,13 +120,17 @@ async function a_version_has_five_views_and_its_example_decodes(person, { ann })
 }
 
 async function a_difference_has_fields_and_a_verdict_for_each_level(person) {
-  const verdicts = async () => Object.fromEntries((await person.rows('Verdicts')).map(([level, verdict]) => [level.split(' ')[0], verdict]))
+  const verdicts = async () => {
+    await person.unfold('Other levels')
+    const rows = [...await person.rows('Verdict'), ...await person.rows('Other levels')]
+    return Object.fromEntries(rows.map(([level, verdict]) => [level.split(' ')[0], verdict]))
+  }
   const expected = forward => ({
     NONE: 'compatible', BACKWARD: 'compatible', BACKWARD_TRANSITIVE: 'compatible',
     FORWARD: forward, FORWARD_TRANSITIVE: forward, FULL: forward, FULL_TRANSITIVE: forward,
   })
   await person.open('subject?subject=orders-value')
-  await person.follow('Compare versions')
+  await person.follow('What changed')
   await person.sees(/quantity changed type int long/, /channel added/)
   assert.deepEqual(await verdicts(), expected('incompatible'))
   await person.unfold('Why')

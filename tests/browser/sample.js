@@ -71,4 +71,9 @@ async function moneyMessage(registry) {
   return message
 }
 
-module.exports = { BREAKING_ORDER, ORDER_REFERENCES, PAYMENT, SENSORS, fill, moneyMessage }
+// Long enough for its tree to be folded.
+const LARGE = record('Large', Array.from({ length: 18 }, (_, at) => ({
+  name: `part_${at}`, type: { type: 'record', name: `Part${at}`, fields: [{ name: `inner_${at}`, type: 'int' }] },
+})))
+
+module.exports = { LARGE, BREAKING_ORDER, ORDER_REFERENCES, PAYMENT, SENSORS, fill, moneyMessage }

@@ -1,7 +1,7 @@
 // The flows that need the script of the pages.
 const assert = require('node:assert/strict')
 const { eventually } = require('./person')
-const { PAYMENT } = require('./sample')
+const { LARGE, PAYMENT } = require('./sample')
 
 async function single_keys_search_and_move_until_they_are_switched_off(person) {
   const { keyboard } = person.page
@@ -49,6 +49,19 @@ async function a_button_copies_a_text(person, { ann }) {
   assert.equal(await person.page.evaluate(() => navigator.clipboard.readText()), (await ann.get('/subjects/money/versions/1')).schema)
 }
 
-const keyboard = [single_keys_search_and_move_until_they_are_switched_off, a_button_copies_a_text]
+async function a_large_tree_is_filtered_and_its_index_unfolds_a_type(person) {
+  const names = () => person.texts('.tree .name:visible')
+  await person.open(`check?${new URLSearchParams({ schema: LARGE })}`)
+  const folded = await names()
+  assert.equal(folded.length, 19)
+  await person.paste('Filter types and fields', 'INNER_7')
+  assert.match((await names()).join(' '), /^\S*Large part_7 \S*Part7 inner_7$/)
+  await person.paste('Filter types and fields', '')
+  assert.deepEqual(await names(), folded)
+  await person.activate(person.find('link', 'Part12', '.index'))
+  assert((await names()).includes('inner_12'))
+}
+
+const keyboard = [a_large_tree_is_filtered_and_its_index_unfolds_a_type, single_keys_search_and_move_until_they_are_switched_off, a_button_copies_a_text]
 
 module.exports = { keyboard, mouse: [...keyboard, a_dropped_file_is_checked], scriptless: [] }

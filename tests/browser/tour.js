@@ -6,7 +6,7 @@ const { Links, inspect, look } = require('./inspection')
 const { DESKTOP, PHONE, Person, eventually } = require('./person')
 const { Registry } = require('./registry')
 const { check } = require('./report')
-const { BREAKING_ORDER, ORDER_REFERENCES, PAYMENT, fill, moneyMessage } = require('./sample')
+const { BREAKING_ORDER, LARGE, ORDER_REFERENCES, PAYMENT, fill, moneyMessage } = require('./sample')
 
 const MAX_PICTURE_HEIGHT = 1000
 // What a small phone leaves of its height beside the bars of the browser.
@@ -19,12 +19,14 @@ const query = fields => new URLSearchParams(fields).toString()
 const filled = ({ guid, message }) => [
   ['subjects', 'payments-value', { picture: 'subjects' }],
   ['subjects?q=tag:PII', 'shop.Customer.email', { picture: 'search' }],
-  ['subjects?context=.sensors', 'Next page'],
+  ['subjects?context=.sensors&sort=change', 'Next page'],
   ['subjects?q=nothing', 'No subject matches.'],
-  ['subject?subject=orders-value', 'Settings in force', { picture: 'subject' }],
+  ['subject?subject=orders-value', 'BACKWARD_TRANSITIVE', { picture: 'subject' }],
+  ['subject?subject=orders-value&view=history', 'changes since version 2', { picture: 'history' }],
+  ['subject?subject=orders-value&view=settings', 'Compatibility level'],
   ['subject?subject=carts-value&done=deleted', 'Soft-deleted.'],
   ['subject?subject=missing', 'This subject has no versions.', { status: 404 }],
-  ['version?subject=orders-value', 'The code of a campaign.', { picture: 'version' }],
+  ['version?subject=orders-value&version=2', 'The code of a campaign.'],
   ['version?subject=customers-value&view=text', 'Metadata', { picture: 'text' }],
   ['version?subject=orders-value&view=stored', 'byte for byte'],
   ['version?subject=orders-value&view=references', 'shipments-value', { picture: 'references' }],
@@ -36,12 +38,13 @@ const filled = ({ guid, message }) => [
   ['versions?language=PROTOBUF', 'payments-value'],
   ['versions?state=deleted', 'carts-value'],
   ['versions', 'hall-27-value', { picture: 'versions', height: 600 }],
-  ['difference?subject=orders-value', 'Verdicts', { picture: 'difference' }],
+  ['difference?subject=orders-value', 'Other levels', { picture: 'difference' }],
   ['difference?subject=money', 'There is no earlier version.'],
   ['check', 'A check stores nothing.'],
-  [`check?${query({ subject: 'orders-value', ...BREAKING })}`, 'would accept', { picture: 'check' }],
+  [`check?${query({ subject: 'orders-value', ...BREAKING })}`, 'Apply the fix', { picture: 'check' }],
   [`check?${query({ subject: 'logins', language: 'PROTOBUF', schema: PAYMENT.replace('order_id', 'password') })}`, 'no-secrets'],
   [`check?${query({ language: 'PROTOBUF', schema: PAYMENT })}`, 'The schema parses.'],
+  [`check?${query({ schema: LARGE })}`, 'Filter types and fields'],
   ['register?subject=payments-value&from=1', 'Register a schema', { picture: 'register' }],
   ['drafts', 'gift_note', { picture: 'drafts' }],
   ['subject?subject=money', 'Used by Line.price in orders-value'],
@@ -61,6 +64,7 @@ const filled = ({ guid, message }) => [
   ['decode?message=!', 'The bytes cannot be read', { status: 400 }],
   ['statistics', 'Most active principals', { picture: 'statistics' }],
   ['audit?subject=orders-value', 'key:pipeline', { picture: 'audit' }],
+  ['audit', ' more'],
   ['refusals?subject=money', 'No refusal is known.'],
   ['audit?principal=nobody', 'There are no such events.'],
   ['state?subject=orders-value&version=2', 'You can enable it again.'],

@@ -3,16 +3,14 @@ import html
 import io
 import json
 import os
-import pty
 import re
-import subprocess
 import tarfile
 from urllib.request import urlopen
 
 import pytest
 
 from schema_trees import SHOP, protoc, record, said, write
-from serve.process import binary
+from serve.terminal import on_terminal
 
 ORDER = "subject=acme/orders/v1/order.proto"
 
@@ -65,13 +63,8 @@ def test_a_version_follows_its_subject_unless_a_subject_has_that_name(orders):
 def test_a_terminal_gets_more_than_a_pipe(orders):
     assert said(orders("versions", "orders-value")) == "1\n2\n"
     for words, text in [("versions orders-value", "ENABLED"), ("get orders-value", '  "name": "Span"'), ("search absent", "nothing found")]:
-        screen, terminal = pty.openpty()
-        subprocess.run([binary(), *words.split(), "--url", orders.url], stdout=terminal, env={}, check=True)
-        os.close(terminal)
-        shown = b""
-        with open(screen, "rb", buffering=0) as reader:
-            while text.encode() not in shown:
-                shown += reader.read(4096) or pytest.fail(shown.decode())
+        status, shown = on_terminal(*words.split(), "--url", orders.url, env={})
+        assert status == 0 and text in shown
 
 
 def test_a_search_shows_whole_terms_and_the_exact_name_first(orders):

@@ -4,16 +4,13 @@ import contextlib
 import hashlib
 import hmac
 import json
-import os
-import pty
-import subprocess
 
 import pytest
 
 from serve.access.workplace import Certificate
 from serve.http_client import Http
-from serve.process import binary, clean_env
 from serve.stub import Response
+from serve.terminal import on_terminal
 
 FORMS = {
     "mark": lambda text: text.encode("utf-8-sig"),
@@ -139,19 +136,6 @@ def test_the_query_of_a_token_url_is_kept(registrar, stub):
     assert (done.returncode, [request.path for request in both.requests[:1]]) == (0, ["/token?p=B2C_1"]), done.stderr
 
 
-def on_terminal(*words, env):
-    ours, theirs = pty.openpty()
-    shown = b""
-    with subprocess.Popen([binary(), *words], env=clean_env(env), stdin=subprocess.DEVNULL, stdout=theirs, stderr=theirs):
-        os.close(theirs)
-        # Reading fails once the program has closed the terminal.
-        with contextlib.suppress(OSError):
-            while more := os.read(ours, 65536):
-                shown += more
-    os.close(ours)
-    return shown.decode()
-
-
 @pytest.mark.parametrize("output", ["table", "json"])
 def test_control_characters_do_not_reach_a_terminal(output, serve, registrar, tmp_path):
     env, name = {"SCHEMA_REGISTRY_URL": serve().url, "NO_COLOR": "1"}, "marker\x9b\x1b\x7f"
@@ -161,6 +145,6 @@ def test_control_characters_do_not_reach_a_terminal(output, serve, registrar, tm
     out(registrar("register", "s", file, env=env))
     for words in (["get", "s"], ["inspect", file], ["diff", file, tmp_path / "b.json"], ["check", file, "--against", tmp_path / "b.json"],
                   ["infer", file], ["infer", name], ["get", "s", "--" + name]):
-        shown = on_terminal(*words, "--output", output, env=env)
+        _, shown = on_terminal(*words, "--output", output, env=env)
         assert "marker" in shown and not set(shown) & set("\x9b\x1b\x7f"), (words, shown)
     assert json.loads(out(registrar("get", "s", env=env)))["title"] == name

@@ -7,10 +7,10 @@ from serve.raw_http import request
 
 MAX_PAGE_BYTES = 6_000_000
 MAX_MEGABYTES = 256
-VIEWS = ("", "text", "stored", "references", "example")
+VIEWS = ("", "text", "stored", "references", "example", "history", "settings")
 # The pages that need no subject.
 GENERAL = tuple("/ui/" + page for page in (
-    "subjects", "subjects?context=*&state=all", "subjects?q=a", "versions", "contexts", "settings", "statistics", "audit",
+    "subjects", "subjects?context=*&state=all", "subjects?q=a", "subjects?sort=change", "versions", "contexts", "settings", "statistics", "audit",
     "audit?principal=anonymous", "api", "check", "lookup", "decode"))
 
 

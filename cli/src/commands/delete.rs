@@ -5,9 +5,10 @@ use crate::failure::{Exit, Failure};
 use crate::flags::AliasFlag;
 use crate::help::online;
 use crate::output::{note, plain};
-use crate::sources::{SubjectName, VersionName};
+use crate::sources::{SubjectName, VersionName, parse_version};
 use clap::Args;
 use registrar_client::{RegistryClient, Transport, calls};
+use registrar_text::shell_word;
 use serde_json::{Value, json};
 use std::io::{IsTerminal, Write};
 use std::num::NonZeroUsize;
@@ -77,10 +78,27 @@ impl Delete {
             )
             .await;
         }
+        let deleted = deleted.map_err(|failure| self.with_version_hint(failure));
         let versions = deleted.map(|answer| if answer.is_array() { answer } else { json!([answer]) })?;
         let how = if self.permanent { "permanently deleted" } else { "soft-deleted" };
         let text = format!("{how}: {subject}, version {}", plain(&versions));
         self.server.output.show(&json!({"subject": subject, "versions": versions, "permanent": self.permanent}), &text)
+    }
+
+    /// Other commands read `SUBJECT@VERSION`. Here a repeated delete of a subject with that name would then hit another one.
+    fn with_version_hint(&self, failure: Failure) -> Failure {
+        match parse_version(&self.subject.to_string()) {
+            Ok((subject, version))
+                if subject != self.subject && matches!(failure.exit, Exit::NotFound | Exit::Denied) =>
+            {
+                let (why, subject) = (failure.message.trim_end_matches('.'), subject.to_string());
+                failure.exit.because(format!(
+                    "{why}; to delete one version, write `{} --version {version}`",
+                    shell_word(&subject)
+                ))
+            }
+            _ => failure,
+        }
     }
 
     /// The version that clients get as the latest stays, even if the newer ones are disabled.

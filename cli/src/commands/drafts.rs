@@ -8,12 +8,12 @@ use crate::help::online;
 use crate::output::{Output, lines, note};
 use crate::review::hints;
 use crate::sources::SubjectName;
-use crate::views::{members, to_json};
+use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_client::calls::drafts;
 use registrar_client::{RegistryClient, Transport};
 use registrar_sources::registered::cause_first;
-use registrar_sources::review::{SchemaReport, Style};
+use registrar_sources::review::SchemaReport;
 use serde_json::{Value, json};
 
 #[derive(Debug, Args)]
@@ -95,13 +95,13 @@ impl Drafts {
                 let mut json = to_json(&client.extension(drafts::get(&subject, draft)).await?)?;
                 let report = reviewed(&client, &subject.to_string(), &json).await;
                 let schema = lines(json["schema"].as_str().unwrap_or_default().lines());
-                let text = format!("{}\n\n{schema}", members(&json));
+                let text = format!("{}\n\n{schema}", output.members_table(&json));
                 json["explanation"] = json!(report);
                 output.show(&json, &text)?;
                 if matches!(output, Output::Table) {
                     let telling =
                         report.iter().filter(|one| one.findings.len() + one.warnings.len() + one.affected.len() > 0);
-                    telling.flat_map(|report| report.lines(Style::Plain)).for_each(|line| note(&line));
+                    telling.for_each(hints::note_report);
                 }
                 Ok(())
             }

@@ -79,13 +79,14 @@ impl Keys {
         match self.command {
             KeysCommand::Create(key) => {
                 let client = open_for_new_key(&flags.destination()?).await?;
-                print_key(&client.call(calls::create_key(key.body()).whole()).await?, output)
+                print_key(&client, &client.call(calls::create_key(key.body()).whole()).await?, output)
             }
             KeysCommand::List => print_list(&flags.open().await?.call(calls::keys().whole()).await?, output),
             KeysCommand::Rotate { id, grace_seconds, expires_in_days } => {
                 let body = json!({"graceSeconds": grace_seconds, "expiresInSeconds": expires_in_days.map(seconds)});
                 let call = calls::rotate_key(checked_id(&id)?, body).whole();
-                print_key(&flags.open().await?.call(call).await?, output)
+                let client = flags.open().await?;
+                print_key(&client, &client.call(call).await?, output)
             }
             KeysCommand::Revoke { id } => {
                 let call = calls::revoke_key(checked_id(&id)?);
@@ -133,13 +134,28 @@ fn seconds(days: u32) -> u64 {
     u64::from(days) * 86_400
 }
 
-fn print_key(Whole { typed, json }: &Whole<Key<'_>>, output: Output) -> Result<(), Failure> {
-    output.print(json, &lines([typed.key.as_ref().ok_or("the response has no key; check the URL")?]))?;
+fn print_key(client: &RegistryClient, Whole { typed, json }: &Whole<Key<'_>>, output: Output) -> Result<(), Failure> {
+    let key = typed.key.as_deref().ok_or("the response has no key; check the URL")?;
+    if output.is_for_person() {
+        return output.print(json, &with_properties(client, &typed.id, key));
+    }
+    output.print(json, &lines([key]))?;
     let id = lines([&typed.id]);
     note(&format!(
         "key {id} is shown only this once; for HTTP Basic the user is {id}, the password its last 64 digits"
     ));
     Ok(())
+}
+
+fn with_properties(client: &RegistryClient, id: &str, key: &str) -> String {
+    let advice = "This key is shown only once. Commands read it from REGISTRAR_API_KEY, and Kafka clients from these properties:";
+    let mut all = [key, "", advice, ""].map(String::from).to_vec();
+    if let RegistryClient::Remote(_) = client {
+        all.push(format!("schema.registry.url={}", client.name()));
+    }
+    all.push("basic.auth.credentials.source=USER_INFO".to_owned());
+    all.push(format!("basic.auth.user.info={id}:{}", key.rsplit('_').next().unwrap_or(key)));
+    lines(all)
 }
 
 fn print_list(Whole { typed, json }: &Whole<Vec<Key<'_>>>, output: Output) -> Result<(), Failure> {

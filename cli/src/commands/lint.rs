@@ -55,6 +55,7 @@ impl Lint {
             return Ok(SchemaReport {
                 source: new.own.label.clone(),
                 verdict: Verdict::Clean,
+                is_unedited: true,
                 ..SchemaReport::default()
             });
         }

@@ -56,11 +56,16 @@ impl Push {
         let changes = plan.iter().filter(|step| step.is_change()).count();
         let refused = plan.iter().filter(|step| step.action == Action::Refused).count();
         let unchanged = plan.len() - changes - refused;
+        let mut total =
+            (!self.report.quiet).then(|| format!("changes: {changes}, unchanged: {unchanged}, refused: {refused}"));
         if matches!(output, Output::Table) {
-            let is_shown = |step: &&Step| !self.report.quiet || step.needs_attention();
-            let summary = format!("changes: {changes}, unchanged: {unchanged}, refused: {refused}");
-            let steps = plan.iter().filter(is_shown).flat_map(|step| step.planned(self.report.style()));
-            print_lines(steps.chain((!self.report.quiet).then_some(summary)))?;
+            let style = self.report.style();
+            // A person needs no plan of what the next lines report as written.
+            let is_brief = style.is_for_person() && !self.dry_run && refused == 0;
+            let is_shown =
+                |step: &&Step| step.needs_attention() || !(self.report.quiet || (is_brief && step.is_routine()));
+            print_lines(plan.iter().filter(is_shown).flat_map(|step| step.planned(style)))?;
+            print_lines(total.take_if(|_| !is_brief))?;
         }
         let done = match refused {
             0 if self.dry_run => Ok(()),
@@ -71,7 +76,7 @@ impl Push {
         let count = written.len();
         match output {
             Output::Table if self.report.quiet && done.is_ok() => {}
-            Output::Table => print_lines(written)?,
+            Output::Table => print_lines(written.into_iter().chain(total.filter(|_| done.is_ok())))?,
             Output::Json => {
                 let mut answer = json!({"plan": plan, "changes": changes, "unchanged": unchanged, "refused": refused, "written": count});
                 if !gone.is_empty() {

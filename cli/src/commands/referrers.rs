@@ -1,11 +1,19 @@
-//! `registrar referrers`: the ids of the schemas that refer to a version, and on stderr their subjects.
+//! `registrar referrers`: the schemas that refer to a version. A pipe gets their ids, and stderr their subjects.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
+use crate::output::{Output, note};
+use crate::review::hints;
 use crate::sources::{SubjectName, VersionName};
 use clap::Args;
-use registrar_client::calls;
+use registrar_client::{RegistryClient, calls};
+use registrar_explain::affected::referring_versions;
+use registrar_model::Subject;
+use serde_json::json;
+
+/// Each takes two requests, so further schemas are listed by their ids alone.
+const NAMED: usize = 200;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar referrers money --version 1"]))]
@@ -28,9 +36,49 @@ impl Referrers {
         let (subject, version) = self.subject.at(&client, self.version).await?;
         let version = version.unwrap_or_default();
         let call = calls::referenced_by(&subject, version).flag("deleted", self.deleted);
-        self.server.output.list(subject.or_suggest(&client, client.list(call).await).await?)?;
-        crate::review::hints::name_referrers(&client, &subject.to_string(), Some(version.to_string()), self.deleted)
-            .await;
+        let ids = subject.or_suggest(&client, client.list(call).await).await?;
+        if self.server.output.is_for_person() && ids.is_empty() {
+            let text = format!("nothing refers to {subject}@{version}; --version names another version");
+            return self.server.output.show(&json!(ids), &text);
+        }
+        if self.server.output.is_for_person() {
+            return print_table(&client, &Subject::parse(&subject.to_string()), &ids, self.deleted).await;
+        }
+        self.server.output.list(ids)?;
+        hints::name_referrers(&client, &subject.to_string(), Some(version.to_string()), self.deleted).await;
         Ok(())
     }
+}
+
+async fn print_table(
+    client: &RegistryClient,
+    target: &Subject,
+    ids: &[u32],
+    with_deleted: bool,
+) -> Result<(), Failure> {
+    let (mut rows, mut named) = (Vec::new(), NAMED);
+    for (at, &id) in ids.iter().enumerate() {
+        let mut users = Vec::new();
+        // An id comes once for each context in which it refers.
+        if at < named && !ids[..at].contains(&id) {
+            let found = referring_versions(&client.typed(), target, id, with_deleted).await;
+            if found.is_err() {
+                named = at;
+            }
+            users = hints::or_noted("the referring subjects", found);
+        }
+        if users.is_empty() {
+            rows.push(json!({"id": id}));
+        }
+        rows.extend(
+            users.iter().map(|(user, version)| json!({"subject": user.to_string(), "version": version, "id": id})),
+        );
+    }
+    Output::Table.rows(&rows, [("SUBJECT", "subject"), ("VERSION", "version"), ("ID", "id")])?;
+    if ids.len() > named {
+        note(&format!("only the subjects of the first {named} ids were looked up"));
+    } else if rows.iter().any(|row| row["subject"].is_null()) {
+        note("an id without a subject is in another context, or you may not read it");
+    }
+    Ok(())
 }

@@ -6,12 +6,13 @@ use crate::flags::SchemaFile;
 use crate::help::online;
 use crate::output::lines;
 use crate::review::hints;
+use crate::review::report::style_within;
 use crate::sources::SubjectName;
 use crate::views::to_json;
 use clap::Args;
 use registrar_client::calls::rules;
 use registrar_sources::registered::cause_first;
-use registrar_sources::review::{Style, Verdict};
+use registrar_sources::review::Verdict;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar validate orders-value order.avsc"]))]
@@ -44,7 +45,7 @@ impl Validate {
         let errors = errors.map(|error| cause_first(error.clone()).message);
         let warnings = result.warnings.iter().map(|warning| format!("warning: {warning}"));
         let verdict = result.is_valid.then(|| "the registry would accept the schema".to_owned());
-        let causes = report.iter().flat_map(|report| report.lines(Style::Plain));
+        let causes = report.iter().flat_map(|report| report.lines(style_within(self.server.output)));
         let text = lines(errors.map(|error| format!("error: {error}")).chain(causes).chain(warnings).chain(verdict));
         let mut json = to_json(&result)?;
         if let Some(report) = &report {

@@ -5,6 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{date_time, lines, note};
 use crate::review::hints;
+use crate::review::report::style_within;
 use crate::sources::SubjectName;
 use crate::terminal::Terminal;
 use clap::Args;
@@ -43,7 +44,8 @@ impl Why {
             let RefusedRequest { id, operation, principal, error_code, count, .. } = refused;
             let time = date_time(refused.ts).unwrap_or_default();
             text.push(format!("{id}: {operation} by {principal}, error {error_code}, count {count}, last at {time}"));
-            let (causes, report) = explained(&client, &subject, refused, &review).await;
+            let (causes, report) =
+                explained(&client, &subject, refused, &review, style_within(self.server.output)).await;
             text.extend(causes.iter().map(|line| format!("  {line}")));
             let mut entry = json!(refused);
             entry["causes"] = causes.into();
@@ -58,7 +60,9 @@ impl Why {
         for line in hints::advice_lines(&client, "the imports", imports).await {
             note(&line);
         }
-        if !found.stored {
+        if !found.stored && found.alone && found.refusals.is_empty() {
+            note("the server knows only the refusals since its start");
+        } else if !found.stored && !found.alone {
             note(
                 "this is what one process has seen since its start; several servers need REGISTRAR_STORE_REFUSALS=true, and a stack needs StoreRefusals",
             );
@@ -72,6 +76,7 @@ async fn explained(
     subject: &str,
     refused: &RefusedRequest,
     review: &Review,
+    style: Style,
 ) -> (Vec<String>, Option<SchemaReport>) {
     let Some(lookup) = Lookup::of(&Subject::parse(subject), refused) else {
         return (vec![refused.message.clone(), "Its schema is not kept.".to_owned()], None);
@@ -86,8 +91,8 @@ async fn explained(
     };
     let report = hints::or_noted("the causes", report.await);
     let lines = match (mistake, &report) {
-        (Some(mistake), _) => mistake.lines(),
-        (None, Some(report)) => report.lines(Style::Plain),
+        (Some(mistake), _) => vec![mistake.line()],
+        (None, Some(report)) => report.lines(style),
         (None, None) => vec![refused.message.clone()],
     };
     (lines, report)

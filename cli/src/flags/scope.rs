@@ -2,7 +2,7 @@
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
-use crate::output::{facts, note};
+use crate::output::{alert, facts, note};
 use crate::sources::SubjectName;
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
@@ -32,15 +32,16 @@ impl ScopeFlags {
     ) -> Result<(), Failure> {
         let (client, subject) = (self.server.open().await?, self.subject.as_ref());
         let scope = subject.map(ToString::to_string).unwrap_or_default();
+        let meant = missing_flag(&scope).filter(|_| !self.reset && change.is_none());
         if self.reset {
-            client.call(calls::reset(setting, scope)).await?;
+            client.call(calls::reset(setting, &scope)).await?;
         } else if let Some(mut change) = change {
             let asked = change.clone();
             let carried = match (setting, change.as_object_mut()) {
                 (Setting::Config, Some(members)) => registrar_client::carry_inherited(&client, &scope, members).await?,
                 _ => None,
             };
-            let call = calls::set(setting, scope, change).flag("force", force);
+            let call = calls::set(setting, &scope, change).flag("force", force);
             let response = client.respond(&call).await?;
             client.read(&call, &response)?;
             if let Some(carried) = carried {
@@ -50,14 +51,16 @@ impl ScopeFlags {
             for warning in response.headers().get_all(WARNING).iter().filter_map(|value| value.to_str().ok()) {
                 note(&format!("warning: {}", warning.split('"').nth(1).unwrap_or(warning)));
             }
-        } else if let Some(flag) = missing_flag(&scope) {
-            note(&format!(
-                "nothing is changed: {scope} is read as the name of a subject; to set it, run `registrar {flag} {scope}`"
-            ));
         }
         let answer = in_effect(&client, setting, subject).await?;
         let names = answer.as_object().ok_or("the response is not an object; check the URL")?.keys();
-        self.server.output.show(&answer, &facts(&answer, names.map(String::as_str)))
+        self.server.output.show(&answer, &facts(&answer, names.map(String::as_str)))?;
+        if let Some(flag) = meant {
+            alert(&format!(
+                "nothing is changed: {scope} is read as the name of a subject; to set it, run `registrar {flag} {scope}`"
+            ));
+        }
+        Ok(())
     }
 }
 

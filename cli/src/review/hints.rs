@@ -26,7 +26,7 @@ pub(crate) async fn advice_lines(
         "your permissions",
         for_caller(&client.typed(), &Terminal::Normal.given_flags(&REGISTRY_FLAGS), &mut advice).await,
     );
-    advice.iter().flat_map(Advice::lines).collect()
+    advice.iter().map(Advice::line).collect()
 }
 
 pub(crate) fn is_incompatible(error: &Error) -> bool {
@@ -54,12 +54,15 @@ pub(crate) async fn judged(
     or_noted("the causes", report.await.map(Some))
 }
 
+/// Prints a report on stderr.
+pub(crate) fn note_report(report: &SchemaReport) {
+    Terminal::Normal.report(&report.lines(Style::of(&Terminal::Normal)));
+}
+
 /// Prints the causes of an incompatibility, and returns the failure without the registry's own list of them.
 pub(crate) fn refused(report: Option<&SchemaReport>, refusal: Failure) -> Failure {
     let Some(report) = report.filter(|report| report.verdict == Verdict::Incompatible) else { return refusal };
-    for line in report.lines(Style::Plain) {
-        note(&line);
-    }
+    note_report(report);
     refusal.exit.because("the schema is incompatible with an earlier version (409)")
 }
 

@@ -1,11 +1,12 @@
 //! How findings are printed.
 
 use crate::failure::{Exit, Failure};
-use crate::output::{Output, write_unescaped};
+use crate::output::{Output, allows_colours, write_unescaped};
 use crate::terminal::Terminal;
 use clap::{Args, ColorChoice, ValueEnum};
 use registrar_sources::review::{SchemaReport, Style};
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::io::IsTerminal;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -29,11 +30,24 @@ pub(crate) struct ReportFlags {
 
 pub(crate) fn is_coloured(choice: ColorChoice) -> bool {
     match choice {
-        ColorChoice::Auto => {
-            std::io::stdout().is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|set| set.is_empty())
-        }
+        ColorChoice::Auto => std::io::stdout().is_terminal() && allows_colours(),
         choice => choice == ColorChoice::Always,
     }
+}
+
+/// The style of a report that a command prints as a part of its result.
+pub(crate) fn style_within(output: Output) -> Style {
+    if output.is_for_person() { Style::Terminal { is_coloured: false } } else { Style::Plain }
+}
+
+/// Such as `85 schemas: 1 compatible, 84 unchanged`.
+fn total(reports: &[SchemaReport]) -> String {
+    let mut counts = BTreeMap::<&str, usize>::new();
+    for report in reports {
+        *counts.entry(if report.is_unaffected() { "unchanged" } else { report.verdict.into() }).or_default() += 1;
+    }
+    let counts: Vec<_> = counts.iter().map(|(verdict, count)| format!("{count} {verdict}")).collect();
+    format!("{} schemas: {}", reports.len(), counts.join(", "))
 }
 
 /// Prints lines that are safe for a terminal already, and keeps their colours.
@@ -46,6 +60,9 @@ impl ReportFlags {
     pub(crate) fn style(&self) -> Style {
         match self.format {
             ReportFormat::Github => Style::Github,
+            ReportFormat::Text if std::io::stdout().is_terminal() => {
+                Style::Terminal { is_coloured: is_coloured(self.color) }
+            }
             ReportFormat::Text if is_coloured(self.color) => Style::Coloured,
             ReportFormat::Text => Style::Plain,
         }
@@ -61,6 +78,11 @@ impl ReportFlags {
             reports.iter().filter(|report| !self.quiet || !report.findings.is_empty() || !report.warnings.is_empty());
         match output {
             Output::Json => output.show(&shown.map(|report| json!(report)).collect::<Value>(), "")?,
+            Output::Table if self.style().is_for_person() && reports.len() > 1 => {
+                let lines =
+                    shown.filter(|report| !report.is_unaffected()).flat_map(|report| report.lines(self.style()));
+                print_lines(lines.chain((!self.quiet).then(|| total(reports))))?;
+            }
             Output::Table => print_lines(shown.flat_map(|report| report.lines(self.style())))?,
         }
         match reports.iter().filter(|report| !report.findings.is_empty()).count() {

@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 pub struct Refusals {
     /// Whether refusals are kept in the table. Otherwise these are only those of the process that has responded.
     pub stored: bool,
+    /// True if no other process serves these data, as over a folder.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub alone: bool,
     /// The 20 most recent, the newest first.
     pub refusals: Vec<RefusedRequest>,
 }

@@ -3,6 +3,9 @@
 use registrar_net::{Cause, NoResponse};
 use std::fmt;
 
+/// What stands before the status and the message of a refusal.
+pub(crate) const RETURNED: &str = "the registry returned ";
+
 /// The kind of a failure. Its number is the exit status of a command. Scripts rely on the numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
@@ -36,6 +39,26 @@ impl Exit {
     pub fn because(self, message: impl Into<String>) -> Failure {
         Failure { exit: self, message: message.into() }
     }
+}
+
+impl Failure {
+    /// Returns the message with the cause before the HTTP status, and with Confluent's key of a version in words.
+    pub fn for_person(&self) -> String {
+        let message = with_version_in_words(&self.message).unwrap_or_else(|| self.message.clone());
+        match message.strip_prefix(RETURNED).and_then(|rest| rest.split_once(": ")) {
+            Some((status, cause)) => {
+                format!("{} (HTTP {})", cause.trim_end_matches('.'), status.split(' ').next().unwrap_or(status))
+            }
+            None => message,
+        }
+    }
+}
+
+fn with_version_in_words(message: &str) -> Option<String> {
+    let (before, key) = message.split_once("the schema {magic=1,keytype=SCHEMA,subject=")?;
+    let (subject, rest) = key.rsplit_once(",version=")?;
+    let (version, after) = rest.split_once('}')?;
+    Some(format!("{before}version {version} of {subject}{after}"))
 }
 
 impl From<String> for Failure {

@@ -8,6 +8,18 @@ pub trait Reporter: Sync {
     /// Takes a line about something that may be wrong.
     fn warn(&self, line: &str);
 
+    /// Takes the lines of a report, which belong together.
+    fn report(&self, lines: &[String]) {
+        for line in lines {
+            self.note(line);
+        }
+    }
+
+    /// Returns whether the lines go to a terminal, where no script relies on their form.
+    fn is_for_person(&self) -> bool {
+        false
+    }
+
     /// Returns those of the named flags that the user has given, with their values. A printed command repeats them.
     fn given_flags(&self, _names: &[&str]) -> Vec<String> {
         Vec::new()

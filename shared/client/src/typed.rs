@@ -1,5 +1,6 @@
 //! The transport whose errors have their kind. It is the one place that reads the refusal of a registry.
 
+use crate::failure::RETURNED;
 use crate::{Error, ErrorKind, RegistryClient, Transport, plain};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -65,7 +66,7 @@ impl Transport for TypedClient<'_> {
             }
             _ => "",
         };
-        kind.because(format!("the registry returned {status}{detail}{hint}"))
+        kind.because(format!("{RETURNED}{status}{detail}{hint}"))
     }
 
     fn unreadable(&self, _: &Method, path: &str, error: &serde_json::Error) -> Error {

@@ -21,9 +21,7 @@ const MAX_DIFF_LINES: usize = 200;
 /// Something to do, or to know.
 #[derive(Clone, Debug)]
 pub enum Advice {
-    /// An edit that has passed the whole check.
-    Edit(Fix),
-    /// The same in one sentence, without its diff.
+    /// An edit that has passed the whole check, in one sentence.
     Accepted(String),
     /// A command.
     Run {
@@ -58,9 +56,8 @@ impl Advice {
     }
 
     /// Returns the advice for people. A command ends its line, so that it can be copied.
-    pub fn lines(&self) -> Vec<String> {
-        vec![match self {
-            Self::Edit(fix) => return edit_lines(fix),
+    pub fn line(&self) -> String {
+        match self {
             Self::Accepted(what) => format!("This would be accepted: {}.", shorten(what, MAX_LINE_CHARS)),
             Self::Run { purpose, command, is_denied: false, .. } => format!("{purpose}; run: {command}"),
             Self::Run { purpose, command, needs: (action, subject), .. } => {
@@ -77,7 +74,7 @@ impl Advice {
                 format!("{purpose}; at the top of {file}, add: {key} = \"{value}\"")
             }
             Self::Note(sentence) => sentence.clone(),
-        }]
+        }
     }
 }
 
@@ -100,6 +97,9 @@ fn edit_lines(fix: &Fix) -> Vec<String> {
     all.extend(fix.shown.lines().take(MAX_DIFF_LINES).map(|line| format!("  {}", shorten(line, MAX_LINE_CHARS))));
     if fix.shown.lines().count() > MAX_DIFF_LINES {
         all.push("  ...".to_owned());
+    }
+    if fix.shown != fix.diff {
+        all.push("Long lines are broken here; --output json has the exact diff.".to_owned());
     }
     all
 }
@@ -138,7 +138,7 @@ impl Advised {
         let cures = &self.edits.first()?.cures;
         let (_, what) = cures.iter().find(|(site, _)| *site == cause.site)?;
         let others = if cures.iter().any(|(_, other)| other != what) { ", together with the other edits" } else { "" };
-        Advice::Accepted(format!("{what}{others}")).lines().pop()
+        Some(Advice::Accepted(format!("{what}{others}")).line())
     }
 
     /// Keeps the edits that the registry accepts, by its content rules too. `dry_run` is the call that validates the schema as it is.
@@ -160,19 +160,26 @@ impl Advised {
         if self.edits.first().is_some_and(|fix| fix.objection.is_none()) {
             return Vec::new();
         }
-        self.ways_out.iter().flat_map(Advice::lines).collect()
+        self.ways_out.iter().map(Advice::line).collect()
     }
 
     /// Returns the advice for people.
     pub fn lines(&self) -> Vec<String> {
-        let mut all = Vec::from_iter(self.fix().cloned().map(Advice::Edit));
-        all.extend(
-            self.edits.iter().skip(1).map(|other| Advice::Accepted(format!("in place of that, {}", other.summary()))),
-        );
+        self.fix().into_iter().flat_map(edit_lines).chain(self.alternatives()).collect()
+    }
+
+    /// Returns the lines on all but [`Advised::fix`].
+    pub fn alternatives(&self) -> Vec<String> {
+        let mut all: Vec<_> = self
+            .edits
+            .iter()
+            .skip(1)
+            .map(|other| Advice::Accepted(format!("in place of that, {}", other.summary())))
+            .collect();
         if !self.ways_out.is_empty() && self.edits.iter().all(|one| one.objection == Some(Objection::TakesBack)) {
             all.push(Advice::Note("No edit was found that keeps this change and passes.".to_owned()));
         }
-        all.iter().flat_map(Advice::lines).chain(self.steps()).collect()
+        all.iter().map(Advice::line).chain(self.steps()).collect()
     }
 }
 

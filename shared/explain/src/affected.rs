@@ -1,4 +1,4 @@
-//! Who depends on a version. Each result is whole sentences.
+//! Who depends on a version.
 
 use crate::registry::{Registry, users_of, visible};
 use registrar_api::{SchemaString, SubjectUsage, VersionUsage};
@@ -28,10 +28,8 @@ pub async fn referrers<R: Registry>(
             .unwrap_or_default();
         let (mut names, mut unnamed) = (Vec::new(), ids.len());
         for &id in ids.iter().take(MAX_NAMED) {
-            let users = users_of(registry, subject.context(), id, with_deleted).await?;
-            if let Some((user, number)) = users.first()
-                && refers_to(registry, user, *number, subject).await?
-            {
+            let users = referring_versions(registry, subject, id, with_deleted).await?;
+            if !users.is_empty() {
                 names.extend(users.iter().map(|(user, number)| format!("{user} (version {number})")));
                 unnamed -= 1;
             }
@@ -47,15 +45,19 @@ pub async fn referrers<R: Registry>(
     Ok(all)
 }
 
-/// The id of a referrer in another context means another schema here.
-async fn refers_to<R: Registry>(
+/// Returns the versions behind an id that refers to `target`. A referrer in another context has none: its id means another schema here.
+pub async fn referring_versions<R: Registry>(
     registry: &R,
-    user: &Subject,
-    version: u32,
     target: &Subject,
-) -> Result<bool, R::Error> {
+    id: u32,
+    with_deleted: bool,
+) -> Result<Vec<(Subject, u32)>, R::Error> {
+    let users = users_of(registry, target.context(), id, with_deleted).await?;
+    let Some((user, version)) = users.first() else { return Ok(users) };
     let found = visible(registry, calls::version(user, version).flag("deleted", true)).await?;
-    Ok(found.iter().flat_map(|one| &one.references).any(|one| Subject::parse(&one.subject).name() == target.name()))
+    let refers =
+        found.iter().flat_map(|one| &one.references).any(|one| Subject::parse(&one.subject).name() == target.name());
+    Ok(if refers { users } else { Vec::new() })
 }
 
 /// Names the referrers of the latest version, and who has recently used a version that `new` cannot read.

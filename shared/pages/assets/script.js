@@ -1,4 +1,4 @@
-// Search as you type, keys, buttons that copy, and dropping a file. Every page works without this script.
+// Search as you type, the filter of a tree, menus, keys, buttons that copy, and dropping a file. Every page works without this script.
 "use strict";
 
 const TYPING_PAUSE_MS = 150;
@@ -65,6 +65,48 @@ function takeFiles(form) {
   });
 }
 
+// A row stays if its name matches, or that of a row around or within it.
+function filterTree(field) {
+  const items = [...document.querySelectorAll(".tree li")];
+  const folds = new Map([...document.querySelectorAll(".fold")].map((fold) => [fold, fold.open]));
+  const around = (item) => item.parentElement.closest("li");
+  field.addEventListener("input", () => {
+    const text = field.value.trim().toLowerCase();
+    const hasText = (element) => element.textContent.toLowerCase().includes(text);
+    const found = new Set(items.filter((item) => hasText(item.querySelector(".name"))));
+    for (const item of items) item.hidden = !found.has(item) && (around(item)?.hidden ?? true);
+    for (const [fold, wasOpen] of folds) fold.open = wasOpen;
+    for (const link of document.querySelectorAll(".index a")) link.hidden = !hasText(link);
+    if (text) found.forEach(uncover);
+    document.getElementById("filtered").textContent = text && `${found.size} found`;
+  });
+}
+
+function uncover(element) {
+  for (let outer = element; outer; outer = outer.parentElement) {
+    if (outer.matches("li")) outer.hidden = false;
+    if (outer.matches(".fold")) outer.open = true;
+  }
+}
+
+// A link to a type shows its fields too. Not every browser opens the folds around the target by itself.
+function showRow(fragment) {
+  const item = document.getElementById(fragment.slice(1))?.closest(".tree li");
+  if (!item) return;
+  for (const within of item.querySelectorAll("li[hidden]")) within.hidden = false;
+  uncover(item.querySelector(".fold") ?? item);
+  item.scrollIntoView();
+}
+
+function closeMenus(event) {
+  for (const menu of document.querySelectorAll(".menu[open]")) {
+    const isWithin = menu.contains(event.target);
+    if (isWithin && event.key !== "Escape") continue;
+    menu.open = false;
+    if (isWithin) menu.firstElementChild.focus();
+  }
+}
+
 async function copy(button) {
   const code = button.parentElement.querySelector("code");
   try {
@@ -79,7 +121,7 @@ async function copy(button) {
 }
 
 function move(step) {
-  const rows = [...document.querySelectorAll("main :is(tbody tr, .timeline > li, .tree > li):has(a)")];
+  const rows = [...document.querySelectorAll("main :is(tbody tr, .timeline > li, .tree .row):has(a)")].filter((row) => row.checkVisibility());
   const at = rows.findIndex((row) => row.contains(document.activeElement));
   rows[at < 0 ? 0 : at + step]?.querySelector("a").focus();
 }
@@ -114,4 +156,8 @@ reveal(document);
 document.querySelectorAll("form[data-live]").forEach(searchWhileTyping);
 document.querySelectorAll("form[data-drop]").forEach(takeFiles);
 document.addEventListener("click", (event) => event.target.matches("button.copy") && copy(event.target));
+document.querySelectorAll("#filter").forEach(filterTree);
+document.addEventListener("click", (event) => showRow(event.target.closest("a[href^='#']")?.hash ?? ""));
+for (const type of ["click", "keyup"]) document.addEventListener(type, closeMenus);
+showRow(location.hash);
 useKeys(document.getElementById("shortcuts"));

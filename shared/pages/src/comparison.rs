@@ -5,7 +5,7 @@ use crate::api::answers::{StoredVersion, Summary};
 use crate::error::PageError;
 use crate::html::cut;
 use crate::page::Page;
-use registrar_explain::{Advised, Explainer, Explanation, Safety, Version};
+use registrar_explain::{Advised, Explainer, Explanation, Safety, UpgradeOrder, Version};
 use registrar_formats::review::{Cause, Direction};
 use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
 use registrar_formats::{Budget, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, compatibility_within};
@@ -86,7 +86,7 @@ pub(crate) struct Comparison {
     obstacles: Vec<Obstacles>,
     /// The first changes since the newest version that pass although they lose values.
     pub(crate) losses: Vec<Explanation>,
-    pub(crate) safety: Safety,
+    safety: Safety,
     explainer: Explainer,
     /// Why the comparison ended before it had a verdict.
     cut: Option<String>,
@@ -164,6 +164,11 @@ impl Comparison {
         }
     }
 
+    /// `None` unless all versions that count were compared.
+    pub(crate) fn order(&self) -> Option<UpgradeOrder> {
+        self.safety.order().filter(|_| self.cut.is_none() && !self.compared.is_empty())
+    }
+
     pub(crate) fn verdict(&self, level: Level) -> Verdict<'_> {
         let counts = |obstacle: &&Obstacles| match obstacle.direction {
             Direction::Backward => level.checks_backward(),
@@ -203,6 +208,9 @@ async fn obstacles(
 ) -> Result<Vec<Obstacles>, PageError> {
     let against = stored.version;
     if stored.content.schema_type != new.schema.schema_type() {
+        for &direction in directions {
+            comparison.safety.harm(direction);
+        }
         let other_language = || Obstacle {
             kind: "SCHEMA_TYPE_CHANGED",
             place: "/".to_owned(),

@@ -145,8 +145,7 @@ async fn in_session(
 fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, Answer>> {
     Some(match (page.name, is_post) {
         (PageName::Subjects, false) => pages::subjects::show(page).boxed(),
-        (PageName::Subject, false) => pages::subject::show(page).boxed(),
-        (PageName::Version, false) => pages::version::show(page).boxed(),
+        (PageName::Subject | PageName::Version, false) => pages::subject::show(page).boxed(),
         (PageName::Versions, false) => pages::versions::show(page).boxed(),
         (PageName::Difference, false) => pages::difference::show(page).boxed(),
         // These two change nothing. A long schema or message does not fit into an address, so they also take POST.

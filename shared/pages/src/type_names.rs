@@ -4,7 +4,7 @@
 
 use crate::address::Address;
 use percent_encoding::percent_decode_str;
-use registrar_formats::review::{Outline, TreeRow};
+use registrar_formats::review::{Outline, SubschemaRole, TreeRow};
 use registrar_model::SchemaType;
 use std::collections::{HashMap, HashSet};
 
@@ -61,6 +61,14 @@ impl<'a> TypeNames<'a> {
 
     pub(crate) fn is_json(&self) -> bool {
         self.outline.schema_type == SchemaType::Json
+    }
+
+    /// Whether a row is a named type, and not a field or a symbol.
+    pub(crate) fn is_defined_by(&self, row: &TreeRow<'_>) -> bool {
+        if self.is_json() {
+            return row.declaration.facts.role == SubschemaRole::Definition;
+        }
+        row.path.as_ref().is_some_and(|path| self.own.contains(path))
     }
 
     /// The keys under which others may use a row.

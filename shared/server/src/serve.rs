@@ -63,6 +63,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     settings.http.gate.mode = Some(access::mode(&settings.http.gate, &opened.store, address).await?);
     settings.http.pages.served = pages(&settings.http.values, &place, opened.is_read_only, tls.is_some());
     let may_write = !opened.is_read_only && !settings.http.replica;
+    settings.http.is_alone = !matches!(place, DataPlace::Table { .. });
     settings.http.feed = FeedOptions { holds_requests: true, is_read_only: !may_write };
     if !may_write && !receivers.is_empty() {
         return Err("webhooks store their progress in the data, which this server may not write".to_owned());
@@ -88,8 +89,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     let service = service(registry, settings.http.clone());
     service.prepare().await;
     if may_write {
-        let is_alone = !matches!(place, DataPlace::Table { .. });
-        changes::start(&service, &store, &settings.http.values, receivers, is_alone).await?;
+        changes::start(&service, &store, &settings.http.values, receivers, settings.http.is_alone).await?;
     }
     let noting = ((settings.http.records_usage || settings.http.stores_refusals) && may_write).then(|| service.clone());
     if let Some(service) = noting.clone() {

@@ -20,4 +20,4 @@ pub use file::{MAX_BYTES, expand_home, read, read_bytes, read_from, read_latin1}
 pub use rewrite::{LineEdit, rewritten};
 pub use shell::{Command, shell_quoted, shell_word};
 pub use stream::TextStream;
-pub use terminal::{printable, printable_line, shorten};
+pub use terminal::{in_words, printable, printable_line, shorten};

@@ -38,6 +38,13 @@ fn escape(text: &str, is_obeyed: impl Fn(char) -> bool) -> Cow<'_, str> {
     Cow::Owned(escaped)
 }
 
+/// Turns a name of the API, such as `versionDeleted`, into `version deleted`.
+pub fn in_words(name: &str) -> String {
+    name.chars()
+        .flat_map(|letter| letter.is_ascii_uppercase().then_some(' ').into_iter().chain([letter.to_ascii_lowercase()]))
+        .collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -49,6 +49,8 @@ pub struct HttpOptions {
     pub records_usage: bool,
     /// Whether refused requests are kept in the table too.
     pub stores_refusals: bool,
+    /// Whether no other process has the data.
+    pub is_alone: bool,
     /// The log of requests, and traces.
     pub telemetry: Telemetry,
     /// The response cache.
@@ -130,6 +132,7 @@ impl HttpOptions {
             audit: AuditOptions::new(values),
             records_usage: values.get(&declared::REGISTRAR_USAGE),
             stores_refusals: values.get(&declared::REGISTRAR_STORE_REFUSALS),
+            is_alone: false,
             telemetry: Telemetry::default(),
             response_cache: ResponseCacheOptions::default(),
             replica: values.get(&declared::REGISTRAR_REPLICA),

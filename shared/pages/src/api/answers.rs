@@ -125,7 +125,11 @@ impl Summary {
             (&self.disabled_versions, "disabled"),
             (&self.deprecated_versions, "deprecated"),
         ];
-        lists.into_iter().find(|(list, _)| list.contains(&version)).map_or("live", |(_, state)| state)
+        lists.into_iter().find(|(list, _)| list.contains(&version)).map_or("enabled", |(_, state)| state)
+    }
+
+    pub(crate) fn unusual_mode(&self) -> Option<&str> {
+        self.mode.as_deref().filter(|mode| *mode != "READWRITE")
     }
 
     pub(crate) fn is_read_only(&self) -> bool {

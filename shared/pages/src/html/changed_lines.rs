@@ -1,4 +1,4 @@
-//! The lines that a text does not share with another.
+//! The lines of two texts, aligned.
 
 use similar::{Algorithm, DiffOp, capture_diff_slices_deadline};
 use std::collections::HashSet;
@@ -7,34 +7,79 @@ use std::time::{Duration, Instant};
 /// Only a large text whose lines are shuffled takes so long. More of its lines then count as moved than would have to.
 const LONGEST_SEARCH: Duration = Duration::from_secs(1);
 
-/// Returns for each line of `text` whether it is outside the sequence that `other` has too. A comma at the end is no change.
-pub(super) fn of(text: &str, other: &str) -> Vec<bool> {
-    let [own, other] =
-        [text, other].map(|text| text.lines().map(|line| line.trim_end_matches(',')).collect::<Vec<_>>());
+/// A line with its numbers in the old and the new text. A removed or added line has only one.
+pub(super) struct Line<'a> {
+    pub(super) old: Option<usize>,
+    pub(super) new: Option<usize>,
+    pub(super) text: &'a str,
+}
+
+impl Line<'_> {
+    pub(super) fn is_changed(&self) -> bool {
+        self.old.is_none() || self.new.is_none()
+    }
+}
+
+/// Returns all lines of both texts, in the order of a unified diff.
+pub(super) fn of<'a>(old: &'a str, new: &'a str) -> Vec<Line<'a>> {
+    let (mut old_lines, mut new_lines) = ((1..).zip(old.lines()), (1..).zip(new.lines()).peekable());
+    let removed = |(number, text)| Line { old: Some(number), new: None, text };
+    let added = |(number, text)| Line { old: None, new: Some(number), text };
+    let mut all = Vec::new();
+    for (in_old, in_new) in common(old, new) {
+        all.extend(old_lines.by_ref().take_while(|(number, _)| *number < in_old).map(removed));
+        all.extend(std::iter::from_fn(|| new_lines.next_if(|(number, _)| *number < in_new)).map(added));
+        all.extend(new_lines.next().map(|line| Line { old: Some(in_old), ..added(line) }));
+    }
+    all.extend(old_lines.map(removed).chain(new_lines.map(added)));
+    all
+}
+
+/// Returns the numbers of the lines that both texts have in the same order. A comma at the end is no change.
+fn common(old: &str, new: &str) -> Vec<(usize, usize)> {
+    let [old, new] = [old, new].map(|text| text.lines().map(|line| line.trim_end_matches(',')).collect::<Vec<_>>());
     // The search grows with the square of the differences, so it gets only the lines that both texts have.
-    let (places, shared) = also_in(&own, &other);
-    let (_, others) = also_in(&other, &own);
-    let mut changed = vec![true; own.len()];
-    for step in
-        capture_diff_slices_deadline(Algorithm::Patience, &shared, &others, Some(Instant::now() + LONGEST_SEARCH))
-    {
-        if let DiffOp::Equal { old_index, len, .. } = step {
-            places[old_index..old_index + len].iter().for_each(|&place| changed[place] = false);
+    let ((old_numbers, old), (new_numbers, new)) = (also_in(&old, &new), also_in(&new, &old));
+    let mut pairs = Vec::new();
+    for step in capture_diff_slices_deadline(Algorithm::Patience, &old, &new, Some(Instant::now() + LONGEST_SEARCH)) {
+        if let DiffOp::Equal { old_index, new_index, len } = step {
+            pairs.extend((0..len).map(|at| (old_numbers[old_index + at], new_numbers[new_index + at])));
         }
     }
-    changed
+    pairs
 }
 
 fn also_in<'a>(lines: &[&'a str], others: &[&str]) -> (Vec<usize>, Vec<&'a str>) {
     let others: HashSet<_> = others.iter().collect();
-    lines.iter().copied().enumerate().filter(|(_, line)| others.contains(line)).unzip()
+    (1..).zip(lines.iter().copied()).filter(|(_, line)| others.contains(line)).unzip()
 }
 
 #[cfg(test)]
 mod tests {
+    use super::{Line, of};
+
     #[test]
     fn only_what_the_other_text_lacks_is_changed() {
-        assert_eq!(super::of("a\nx\nb,\ny\nc", "a\nb\nz\nc"), [false, true, false, true, false]);
-        assert_eq!(super::of("a", "a\na"), [false]);
+        let changed =
+            |old, new| of(old, new).into_iter().filter(Line::is_changed).map(|line| line.text).collect::<String>();
+        assert_eq!(changed("a\nx\nb,\ny\nc", "a\nb\nz\nc"), "xyz");
+        assert_eq!(changed("a", "a\na"), "a");
+    }
+
+    #[test]
+    fn the_lines_of_each_side_are_its_text() {
+        let text =
+            |seed: usize| (0..seed % 7).map(|at| ["a\n", "b\n", "c\n", "\n"][(seed >> at) % 4]).collect::<String>();
+        for (old, new) in (0..10_000).map(|seed| (text(seed / 100), text(seed % 100))) {
+            let lines = of(&old, &new);
+            assert!(
+                lines.iter().filter_map(|line| Some((line.old?, line.text))).eq((1..).zip(old.lines())),
+                "{old:?} {new:?}"
+            );
+            assert!(
+                lines.iter().filter_map(|line| Some((line.new?, line.text))).eq((1..).zip(new.lines())),
+                "{old:?} {new:?}"
+            );
+        }
     }
 }

@@ -74,7 +74,9 @@ pub(crate) fn obstacles(page: &Page<'_>, subject: &Subject, found: &[&Obstacles]
 fn obstacle(page: &Page<'_>, subject: &Subject, all: &Obstacles, one: &Obstacle) -> Markup {
     html! {
         li {
-            p {
+            @for line in &one.description { p { samp { (line) } } }
+            @if let Some(remedy) = &one.remedy { p.remedy { samp { (remedy) } } }
+            p.muted {
                 @match all.direction {
                     Direction::Backward => {
                         "The new schema cannot read data of "
@@ -90,12 +92,6 @@ fn obstacle(page: &Page<'_>, subject: &Subject, all: &Obstacles, one: &Obstacle)
                 code { (one.place) }
                 " "
                 span.badge.plain { (one.kind) }
-            }
-            @for line in &one.description { p { samp { (line) } } }
-            @if let Some(remedy) = &one.remedy {
-                p.remedy {
-                    samp { (remedy) }
-                }
             }
         }
     }

@@ -1,6 +1,5 @@
 //! Texts of schemas, messages and commands, coloured on the server.
 
-use super::changed_lines;
 use crate::api::answers::Content;
 use crate::page::Page;
 use crate::room;
@@ -11,7 +10,7 @@ use serde_json::Value;
 use std::io;
 
 /// A longer text is shown without colours: they would make its page several times as long.
-const MAX_COLOURED_BYTES: usize = 100_000;
+pub(super) const MAX_COLOURED_BYTES: usize = 100_000;
 const KEYWORDS: &str = "true false null syntax edition package import public option message enum oneof map repeated optional \
                         required reserved extend extensions service rpc returns stream";
 
@@ -93,57 +92,12 @@ fn fitting(page: &Page<'_>, label: &str, text: &str) -> Markup {
     long(page, label, text)
 }
 
-/// As [`schema`], with a mark on the lines that `other` lacks. A long text loses its colours, and then the lines far from a change.
-pub(crate) fn compared(page: &Page<'_>, content: &Content, other: &Content) -> Markup {
-    let text = pretty(content);
-    let lines: Vec<_> = text.split_inclusive('\n').zip(changed_lines::of(&text, &pretty(other))).collect();
-    let plainly: fn(&str) -> Markup = |line| html! { (line) };
-    for (longest, show) in [(MAX_COLOURED_BYTES, coloured as fn(&str) -> Markup), (page.room.left() / 2, plainly)] {
-        if text.len() <= longest
-            && let Some(whole) = if_it_fits(page, block("Schema", &marked(&lines, show)))
-        {
-            return whole;
-        }
-    }
-    let excerpt = html! {
-        p.notice { "This page shows only the lines near a change, as far as they fit. Use the API for the full text." }
-        div.code { pre { code { (marked(&near_changes(&lines, page.room.left() / 8), plainly)) } } }
-    };
-    if_it_fits(page, excerpt).unwrap_or_else(|| long(page, "Schema", &text))
-}
-
-fn marked(lines: &[(&str, bool)], show: fn(&str) -> Markup) -> Markup {
-    html! {
-        @for (line, is_changed) in lines {
-            @if *is_changed { mark { (show(line)) } } @else { (show(line)) }
-        }
-    }
-}
-
-fn near_changes<'a>(lines: &[(&'a str, bool)], mut bytes: usize) -> Vec<(&'a str, bool)> {
-    const AROUND: usize = 3;
-    const GAP: (&str, bool) = ("…\n", false);
-    let mut shown = Vec::new();
-    for (at, &line) in lines.iter().enumerate() {
-        let is_near = lines[at.saturating_sub(AROUND)..lines.len().min(at + AROUND + 1)]
-            .iter()
-            .any(|(_, is_changed)| *is_changed);
-        if is_near && line.0.len() <= bytes {
-            bytes -= line.0.len();
-            shown.push(line);
-        } else if shown.last() != Some(&GAP) {
-            shown.push(GAP);
-        }
-    }
-    shown
-}
-
 fn if_it_fits(page: &Page<'_>, markup: Markup) -> Option<Markup> {
     let bytes = room::of_markup(&markup.0);
     (bytes <= page.room.left() / 2 && page.room.take(bytes)).then_some(markup)
 }
 
-fn coloured(text: &str) -> Markup {
+pub(super) fn coloured(text: &str) -> Markup {
     let mut rest = text;
     let tokens = std::iter::from_fn(|| {
         let (class, length) = first_token(rest)?;

@@ -78,7 +78,7 @@ pub(crate) fn select<V: AsRef<str>>(
 
 /// The choice of a list between live and soft-deleted items.
 pub(crate) fn state_filter(chosen: &str) -> Markup {
-    select("State", "state", chosen, [("", "Live"), ("deleted", "Soft-deleted"), ("all", "Both")])
+    select("State", "state", chosen, [("", "Not deleted"), ("deleted", "Soft-deleted"), ("all", "Both")])
 }
 
 pub(crate) fn check_box(label: &str, name: &str, is_checked: bool) -> Markup {
@@ -114,6 +114,21 @@ pub(crate) fn long_table<const N: usize>(
     html! {
         (rows.note("rows", instead))
         (framed(label, &headings, &rows))
+    }
+}
+
+/// As [`table`], where each heading comes with its own cell.
+pub(crate) fn sortable_table<const N: usize>(
+    label: &str,
+    columns: [(&str, Markup); N],
+    rows: impl IntoIterator<Item = [Markup; N]>,
+) -> Markup {
+    let headings = columns.each_ref().map(|(heading, _)| *heading);
+    html! {
+        table.sortable aria-label=(label) {
+            thead { tr { @for (_, cell) in columns { (cell) } } }
+            tbody { @for cells in rows { (row(&headings, cells)) } }
+        }
     }
 }
 
@@ -155,6 +170,29 @@ pub(crate) fn pager(first: Option<Address>, next: Option<Address>) -> Markup {
                 @if let Some(next) = next {
                     a.button.quiet rel="next" href=(next) { "Next page" }
                 }
+            }
+        }
+    }
+}
+
+/// The links to all `pages` of the list at `here`. If that is a part of a longer list, `first` and `further` lead out of it.
+pub(crate) fn numbered_pager(
+    here: &Address,
+    (number, pages): (usize, usize),
+    first: Option<&Address>,
+    further: Option<Address>,
+) -> Markup {
+    let to = |number| here.clone().with("page", number);
+    let next = if number < pages { Some(to(number + 1)) } else { further };
+    html! {
+        @if pages > 1 || first.is_some() || next.is_some() {
+            nav.actions.pages aria-label="Pages" {
+                @if let Some(first) = first { a.button.quiet href=(first) { "First page" } }
+                @if number > 1 { a.button.quiet rel="prev" href=(to(number - 1)) { "Previous page" } }
+                @for other in (1..=pages).filter(|_| pages > 1) {
+                    a href=(to(other)) aria-current=[(other == number).then_some("page")] { (other) }
+                }
+                @if let Some(next) = next { a.button.quiet rel="next" href=(next) { "Next page" } }
             }
         }
     }

@@ -23,12 +23,21 @@ pub(crate) struct Fitting {
 impl Fitting {
     /// Takes items of a list of `all`, as long as they leave a quarter of the room for what follows. The others are never made.
     pub(crate) fn of(page: &Page<'_>, all: usize, items: impl IntoIterator<Item = Markup>) -> Self {
+        Self::framed(page, all, 0, items)
+    }
+
+    /// As [`Fitting::of`], for items that each get up to `frame` bytes of markup around them.
+    pub(crate) fn framed(page: &Page<'_>, all: usize, frame: usize, items: impl IntoIterator<Item = Markup>) -> Self {
         let kept = page.room.left() / 4;
         let fits = |item: &Markup| {
-            let bytes = room::of_markup(&item.0);
+            let bytes = frame + room::of_markup(&item.0);
             bytes + kept <= page.room.left() && page.room.take(bytes)
         };
         Self { shown: items.into_iter().take_while(fits).collect(), all }
+    }
+
+    pub(crate) fn items(&self) -> &[Markup] {
+        &self.shown
     }
 
     /// Empty if nothing is left out. `what` names the items, and `instead` tells the way to the others.
@@ -50,5 +59,12 @@ impl Fitting {
 impl Render for Fitting {
     fn render_to(&self, buffer: &mut String) {
         buffer.extend(self.shown.iter().map(|item| item.0.as_str()));
+    }
+}
+
+/// A name as the text of a link, which needs one also where the name is blank.
+pub(crate) fn visible(name: &str) -> Markup {
+    html! {
+        @if name.trim().is_empty() { "\"" (line(name)) "\"" } @else { (line(name)) }
     }
 }

@@ -133,7 +133,7 @@ fn account(page: &Page<'_>) -> Markup {
                     )
                 })
             } @else if page.visit.options().gate.is_open() {
-                span.muted { "Open registry" }
+                span.muted { "No authentication" }
             } @else if page.standing.is_some() && page.name != PageName::SignIn {
                 a href=(sign_in::address(page)) { "Sign in" }
             }
@@ -146,12 +146,14 @@ fn navigation(page: &Page<'_>) -> Markup {
     let reads_ids = page.may(Action::ReadById, Resource::Context(&context));
     let scope = Subject::new(context, "");
     let has_destinations = !page.visit.settings().exporter_destinations.is_empty();
-    let entries = [
+    let daily = [
         (PageName::Subjects, "Subjects", true),
         (PageName::Check, "Check", true),
         (PageName::Drafts, "Drafts", true),
         (PageName::Lookup, "Look up", reads_ids || page.visit.settings().ids_by_subject),
         (PageName::Decode, "Decode", true),
+    ];
+    let others = [
         (PageName::Contexts, "Contexts", true),
         (PageName::Settings, "Settings", page.may(Action::ReadConfig, Resource::of_scope(&scope))),
         (PageName::Webhooks, "Webhooks", page.may(Action::ReadAudit, Resource::Registry)),
@@ -161,11 +163,31 @@ fn navigation(page: &Page<'_>) -> Markup {
         (PageName::Audit, "Audit", page.standing.as_ref().is_some_and(Standing::may_audit)),
         (PageName::Api, "API", page.may(Action::ReadServer, Resource::Registry)),
     ];
-    html! {
-        nav aria-label="Main" {
-            @for (name, label, _) in entries.into_iter().filter(|(.., is_offered)| *is_offered) {
-                a href=(page.to_here(name)) aria-current=[(name == page.name).then_some("page")] { (label) }
+    let links = |entries: &[(PageName, &str, bool)]| {
+        html! {
+            @for &(name, label, _) in entries.iter().filter(|(.., is_offered)| *is_offered) {
+                @let current = (name == section_of(page.name)).then_some(if name == page.name { "page" } else { "true" });
+                a href=(page.to_here(name)) aria-current=[current] { (label) }
             }
         }
+    };
+    html! { nav aria-label="Main" { (links(&daily)) div.minor { (links(&others)) } } }
+}
+
+/// The entry of the navigation under which a page is found.
+fn section_of(page: PageName) -> PageName {
+    match page {
+        PageName::Subject
+        | PageName::Version
+        | PageName::Difference
+        | PageName::State
+        | PageName::Delete
+        | PageName::Restore
+        | PageName::Refusals => PageName::Subjects,
+        PageName::Register => PageName::Check,
+        PageName::Draft => PageName::Drafts,
+        PageName::Mode => PageName::Settings,
+        PageName::Versions => PageName::Statistics,
+        other => other,
     }
 }

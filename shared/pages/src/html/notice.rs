@@ -80,7 +80,7 @@ pub(crate) fn part(shown: Result<Markup, PageError>) -> Result<Markup, PageError
 /// A word with the colour of its meaning.
 pub(crate) fn badge(word: &str) -> Markup {
     let tone = match word {
-        "live" | "active" | "compatible" | "passed" | "added" | "RUNNING" => "good",
+        "enabled" | "active" | "compatible" | "passed" | "added" | "RUNNING" => "good",
         "deprecated" | "retrying" | "undecided" | "changed" | "warning" | "WARN" | "PAUSED" | "IMPORT" | "READONLY"
         | "READONLY_OVERRIDE" => "warn",
         "deleted" | "stopped" | "feed off" | "disabled" | "incompatible" | "failed" | "removed" | "ERROR"

@@ -1,6 +1,7 @@
 //! The fields of a schema as a tree.
 
-use super::cut::{self, Fitting};
+use super::cut::{self, Fitting, visible};
+use super::large_tree::{self, Entry};
 use crate::address::PageName;
 use crate::error::PageError;
 use crate::page::Page;
@@ -12,9 +13,8 @@ use serde_json::Value;
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hasher};
 
-/// Deeper rows begin in the same column. Their level is still told to a screen reader.
-const MAX_INDENT: usize = 8;
-
+/// A longer tree is folded, and gets an index and a filter.
+const UNFOLDED_ROWS: usize = 50;
 /// More uses of a type are folded.
 const UNFOLDED_USES: usize = 3;
 const MAX_USES: usize = 100;
@@ -94,13 +94,6 @@ fn used_by(page: &Page<'_>, mut uses: Vec<&TypeUse>) -> Markup {
     }
 }
 
-/// A link needs a text, also where a name is blank.
-fn visible(name: &str) -> Markup {
-    html! {
-        @if name.trim().is_empty() { "\"" (cut::line(name)) "\"" } @else { (cut::line(name)) }
-    }
-}
-
 /// `metadata` is that of the version, whose tags count for the paths that they name. `uses` are those in other schemas.
 pub(crate) fn of(
     page: &Page<'_>,
@@ -120,11 +113,21 @@ pub(crate) fn of(
             uses.entry(used.key).or_default().push(TypeUse { version: None, row: at, label: label.to_owned() });
         }
     }
-    let shown =
-        Fitting::of(page, rows.len(), rows.iter().enumerate().map(|(at, one)| row(page, at, one, &types, &uses)));
+    let each = rows.iter().enumerate().map(|(at, one)| row(page, at, one, &types, &uses));
+    let shown = Fitting::framed(page, rows.len(), large_tree::FRAME_BYTES, each);
+    let entries: Vec<_> = rows
+        .iter()
+        .zip(shown.items())
+        .enumerate()
+        .map(|(at, (row, markup))| Entry { at, row, markup, is_type: types.is_defined_by(row) })
+        .collect();
     Ok(html! {
         (shown.note("types and fields", "The schema text shows everything."))
-        ul.tree aria-label="Types and fields" { (shown) }
+        @if entries.len() > UNFOLDED_ROWS { (large_tree::of(page, &entries)) } @else {
+            ul.tree aria-label="Types and fields" {
+                @for entry in &entries { (entry.item(&Markup::default())) }
+            }
+        }
     })
 }
 
@@ -136,17 +139,12 @@ fn row(page: &Page<'_>, at: usize, row: &TreeRow<'_>, types: &TypeNames<'_>, use
     let declared = row.declaration;
     let search = |tag: &str| page.to_here(PageName::Subjects).with("q", format!("tag:\"{}\"", tag.replace('"', "")));
     html! {
-        li id={ "field-" (at) } class={ "level-" (row.depth.min(MAX_INDENT)) } aria-level=(row.depth + 1) {
+        a.name id=[row.path.as_deref().map(anchor)] href={ "#field-" (at) } { bdi { (visible(&row.name)) } }
+        " "
+        div {
             @if types.is_json() {
                 @for key in &keys { span id=(anchor(key)) {} }
             }
-            a.name id=[row.path.as_deref().map(anchor)] href={ "#field-" (at) } {
-                bdi { (visible(&row.name)) }
-                @if let Some(number) = declared.number {
-                    span.muted { " = " (number) }
-                }
-            }
-            " "
             code.kind { (linked_kind(row, types)) }
             @for name in ["format", "enum", "const", "default", "oneof", "size"] {
                 @if let Some(value) = declared.attributes.get(name) {
@@ -176,5 +174,6 @@ fn row(page: &Page<'_>, at: usize, row: &TreeRow<'_>, types: &TypeNames<'_>, use
             }
             @if !is_evident { (used_by(page, uses)) }
         }
+        @if let Some(number) = declared.number { code.muted { " = " (number) } }
     }
 }

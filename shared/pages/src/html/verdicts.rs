@@ -87,7 +87,6 @@ fn promise(page: &Page<'_>, subject: &Subject, comparison: &Comparison, level: L
         @if comparison.compared.is_empty() { "No version is compared." } @else {
             @if !comparison.skipped.is_empty() { "Compared with " (versions(page, subject, &comparison.compared)) ". " }
             (promise)
-            @if let Some(order) = comparison.safety.order() { " " (order.sentence()) }
         }
     }
 }

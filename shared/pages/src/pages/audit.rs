@@ -10,11 +10,15 @@ use crate::html::time::instant;
 use crate::html::{command, cut, links};
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
-use registrar_access::{Action, Resource};
 use registrar_client::calls;
-use registrar_model::OUTCOMES;
+use registrar_model::{ChangeKind, OUTCOMES};
+use registrar_text::in_words;
+use std::collections::BTreeMap;
 
-const ROWS: usize = 50;
+const EVENTS: usize = 200;
+/// So many routine changes of one principal, none more than the pause after the other, share a row.
+const LEAST_GROUPED: usize = 5;
+const MAX_PAUSE_MILLIS: u64 = 10_000;
 /// The route filters by subject alone. For the other filters a page looks at so many events, and shows all that pass.
 const LOOKED_AT: usize = 1_000;
 const FILTERS: [&str; 6] = ["subject", "principal", "outcome", "since", "until", "context"];
@@ -24,6 +28,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let fields = &page.fields;
     let Listed { items, next } = events(page).await?;
     let first = FILTERS.iter().fold(page.to(PageName::Audit), |address, name| address.with(name, fields.text(name)));
+    let groups = groups(page, &items);
     let has_times = fields.given("since").or(fields.given("until")).is_some();
     let why = if page.visit.options().audit.days == 0 {
         "The audit is off: REGISTRAR_AUDIT_DAYS is zero."
@@ -54,7 +59,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                         page,
                         "Events",
                         ["Time", "Who", "What", "Where", "Detail"],
-                        (items.len(), items.iter().map(|event| row(page, event))),
+                        (groups.len(), groups.iter().map(|events| row(page, events))),
                         "Follow the time in the last row to see the other events.",
                     )
                 })
@@ -81,7 +86,7 @@ async fn events(page: &Page<'_>) -> Result<Listed<Event>, PageError> {
     let (principal, outcome) = (fields.given("principal"), fields.one_of("outcome", OUTCOMES)?);
     let list = calls::access::audit().flag("newestFirst", true).with_each("subject", fields.subject().ok());
     let list = list.with_each("from", fields.number::<u64>("until")?).with_each("cursor", fields.given("cursor"));
-    let limit = if principal.or(outcome).is_some() { LOOKED_AT } else { ROWS };
+    let limit = if principal.or(outcome).is_some() { LOOKED_AT } else { EVENTS };
     let Listed { mut items, next } = page.api.list::<Event>(list.with("limit", limit)).await?;
     let since = fields.number("since")?.unwrap_or(0);
     let next = next.filter(|_| items.last().is_none_or(|last| last.time >= since));
@@ -93,44 +98,70 @@ async fn events(page: &Page<'_>) -> Result<Listed<Event>, PageError> {
     Ok(Listed { items, next })
 }
 
-/// Turns `versionDeleted` into `version deleted`.
-pub(crate) fn in_words(outcome: &str) -> String {
-    outcome
-        .chars()
-        .flat_map(|letter| letter.is_ascii_uppercase().then_some(' ').into_iter().chain([letter.to_ascii_lowercase()]))
-        .collect()
+/// The events of each row. A delete, a forced version, a changed level or an unauthorized change is never folded away.
+fn groups<'a>(page: &Page<'_>, events: &'a [Event]) -> Vec<&'a [Event]> {
+    let is_routine = |event: &Event| match ChangeKind::parse(&event.outcome) {
+        _ if event.unauthorized => false,
+        Some(ChangeKind::Registered | ChangeKind::Imported) => true,
+        // A push sets the level of a new subject just before its first version.
+        Some(ChangeKind::ConfigChanged) => events.iter().any(|later| {
+            later.subject == event.subject
+                && later.version == Some(1)
+                && later.event_id > event.event_id
+                && ChangeKind::parse(&later.outcome) == Some(ChangeKind::Registered)
+        }),
+        _ => false,
+    };
+    let belong_together = |newer: &Event, older: &Event| {
+        is_routine(newer)
+            && is_routine(older)
+            && newer.principal == older.principal
+            && newer.time.abs_diff(older.time) <= MAX_PAUSE_MILLIS
+    };
+    let size =
+        |run: &[Event]| if run.len() < LEAST_GROUPED || page.fields.given("subject").is_some() { 1 } else { EVENTS };
+    events.chunk_by(belong_together).flat_map(|run| run.chunks(size(run))).collect()
 }
 
-fn row(page: &Page<'_>, event: &Event) -> [Markup; 5] {
-    let (audit, subject) = (page.to_here(PageName::Audit), &event.subject);
-    let until = audit.clone().with("subject", page.fields.text("subject")).with("until", event.time);
-    [
-        html! {
-            a href=(until) { (instant(event.time)) }
-        },
-        html! {
-            a href=(audit.clone().with("principal", &event.principal)) {
-                bdi { (event.principal) }
-            }
-        },
-        html! {
-            a href=(audit.with("outcome", &event.outcome)) { (in_words(&event.outcome)) }
-            @if event.unauthorized { " " (badge("unauthorized")) }
-            @if page.may(Action::ReadServer, Resource::Registry) {
-                p {
-                    a.muted href=(page.to_here(PageName::Api).with("operation", &event.operation)) { (event.operation) }
-                }
-            }
-        },
-        html! {
-            @if subject.is_context() { (links::scope(page, subject)) } @else { (links::subject(page, subject)) }
-            @if let Some(version) = event.version { ", " (links::version(page, subject, version)) }
-            @if let Some(id) = event.id { ", " (links::id(page, subject.context(), id)) }
-        },
-        html! {
-            @if let Some(detail) = &event.detail {
-                samp { (cut::line(detail)) }
-            }
-        },
-    ]
+fn row(page: &Page<'_>, events: &[Event]) -> [Markup; 5] {
+    let newest = &events[0];
+    let until = page.to_here(PageName::Audit).with("subject", page.fields.text("subject")).with("until", newest.time);
+    let (time, who) = (html! { a.plain href=(until) { (instant(newest.time)) } }, html! { bdi { (newest.principal) } });
+    if let [only] = events {
+        return [time, who, what(only), place(page, only), detail(only)];
+    }
+    let mut counts = BTreeMap::<&str, usize>::new();
+    for event in events {
+        *counts.entry(&event.outcome).or_default() += 1;
+    }
+    let outcomes = html! { @for (outcome, count) in counts { p { samp { (count) } " " (in_words(outcome)) } } };
+    let all = html! {
+        details {
+            summary { bdi { (newest.subject.to_string()) } " and " samp { (events.len() - 1) } " more" }
+            @for event in events { p { (place(page, event)) ": " (what(event)) " " (detail(event)) } }
+        }
+    };
+    [time, who, outcomes, all, Markup::default()]
+}
+
+fn what(event: &Event) -> Markup {
+    html! {
+        span title=(event.operation) { (in_words(&event.outcome)) }
+        @if event.unauthorized { " " (badge("unauthorized")) }
+    }
+}
+
+fn place(page: &Page<'_>, event: &Event) -> Markup {
+    let subject = &event.subject;
+    html! {
+        @if let Some(version) = event.version {
+            a href=(page.to_version(subject, version)) { bdi { (subject.to_string()) } }
+            ", version " samp { (version) }
+        } @else if subject.is_context() { (links::scope(page, subject)) } @else { (links::subject(page, subject)) }
+        @if let Some(id) = event.id { ", id " samp { (id) } }
+    }
+}
+
+fn detail(event: &Event) -> Markup {
+    html! { @if let Some(detail) = &event.detail { samp { (cut::line(detail)) } } }
 }

@@ -20,7 +20,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     if !is_sent {
         return with_form(page, &posted, None, &Markup::default()).await;
     }
-    match check_report::of(page, &posted).await {
+    match check_report::of(page, &posted, false).await {
         Ok(report) => {
             with_form(
                 page,

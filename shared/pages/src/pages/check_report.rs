@@ -19,27 +19,33 @@ use registrar_formats::Strictness;
 use registrar_http::ErrorCode;
 use registrar_model::Subject;
 
-pub(crate) async fn of(page: &Page<'_>, posted: &Posted) -> Result<Markup, PageError> {
+/// After a refused registration it has no verdict, because the refusal stands above it.
+pub(crate) async fn of(page: &Page<'_>, posted: &Posted, is_refused: bool) -> Result<Markup, PageError> {
     let Ok(subject) = page.fields.subject() else { return only_parsed(page, posted).await };
     let call =
         calls::rules::validate(name_of(&subject), posted.body(page)?).flag("normalize", posted.normalizes(page).await?);
     let validation: Validation = page.api.through_alias().fetch(call).await?;
     let summary = permitted(found(page.api.through_alias().summary(&subject).await))?.flatten();
-    let details = match &summary {
-        Some(summary) if !is_unparsed(&validation) => part(details(page, posted, summary, &validation).await)?,
-        _ => Markup::default(),
+    let Details { causes, changes } = match &summary {
+        Some(summary) if !is_unparsed(&validation) => match details(page, posted, summary, &validation).await {
+            Ok(details) => details,
+            Err(error) => Details { changes: part(Err(error))?, ..Details::default() },
+        },
+        _ => Details::default(),
     };
     Ok(html! {
-        (verdict(page, summary.as_ref().map_or(&subject, |summary| &summary.subject), &validation))
-        ({
-            table(
-                "Steps of the check",
-                ["Step", "Result", "Details"],
-                steps(page, &validation),
-            )
-        })
-        (details)
+        @if !is_refused { (verdict(page, summary.as_ref().map_or(&subject, |summary| &summary.subject), &validation)) }
+        @if !causes.0.is_empty() { (causes) h2 { "Steps of the check" } }
+        (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &validation)))
+        (changes)
     })
+}
+
+/// What stands above the steps, and below them.
+#[derive(Default)]
+struct Details {
+    causes: Markup,
+    changes: Markup,
 }
 
 async fn only_parsed(page: &Page<'_>, posted: &Posted) -> Result<Markup, PageError> {
@@ -159,19 +165,23 @@ async fn details(
     posted: &Posted,
     summary: &Summary,
     validation: &Validation,
-) -> Result<Markup, PageError> {
-    let (subject, Some(latest)) = (&summary.subject, summary.latest_version) else { return Ok(Markup::default()) };
+) -> Result<Details, PageError> {
+    let (subject, Some(latest)) = (&summary.subject, summary.latest_version) else { return Ok(Details::default()) };
     let content = posted.content(page)?;
     let schema = page.api.comparable(subject.context(), &content).await?;
-    let remedies = if validation.is_compatible.is_some() && validation.is_new != Some(false) {
-        html! { (explained::changes(page, summary, &content, &schema).await?) (part(explained::affected(page, subject, &schema).await)?) }
+    let (causes, affected) = if validation.is_compatible.is_some() && validation.is_new != Some(false) {
+        (
+            explained::changes(page, summary, &content, &schema).await?,
+            part(explained::affected(page, subject, &schema).await)?,
+        )
     } else {
-        Markup::default()
+        Default::default()
     };
-    let changes = difference::by_field(page, &page.api.version(subject, latest).await?, &schema.schema).await?;
-    Ok(html! {
-        (remedies)
+    let by_field = difference::by_field(page, &page.api.version(subject, latest).await?, &schema.schema).await?;
+    let changes = html! {
+        (affected)
         h2 { "Changes since " (links::version(page, subject, latest)) }
-        (changes)
-    })
+        (by_field)
+    };
+    Ok(Details { causes, changes })
 }

@@ -1,6 +1,6 @@
 //! The difference of two versions: by field, and as a verdict for each level.
 
-use super::in_force;
+use super::{explained, in_force};
 use crate::address::PageName;
 use crate::api::answers::{StoredVersion, Summary};
 use crate::api::{name_of, permitted};
@@ -8,7 +8,7 @@ use crate::comparison::{CheckRules, Comparison, Question};
 use crate::error::PageError;
 use crate::html::controls::{hidden, select, table};
 use crate::html::notice::part;
-use crate::html::{changes, code, command, links, verdicts};
+use crate::html::{changes, code, command, diff, links, verdicts};
 use crate::outline;
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
@@ -72,15 +72,8 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                 "."
             }
             (judged)
-            h2 { "Texts" }
-            div.split {
-                @for (one, other) in [(&old, &new), (&new, &old)] {
-                    div {
-                        p { (links::version(page, subject, one.version)) }
-                        (code::compared(page, &one.content, &other.content))
-                    }
-                }
-            }
+            h2 { "Text" }
+            (diff::of(page, &code::pretty(&old.content), &code::pretty(&new.content)))
         },
     ))
 }
@@ -103,7 +96,7 @@ pub(crate) async fn by_field(page: &Page<'_>, old: &StoredVersion, new: &Schema)
     if old.content.schema_type != new.schema_type() {
         return Ok(html! {
             p {
-                "The language changes from "
+                "The schema type changes from "
                 (links::language(old.content.schema_type))
                 " to "
                 (links::language(new.schema_type()))
@@ -148,7 +141,7 @@ async fn judged(
                 p { "The " (what) " differ, too." }
             }
         }
-        h2 { "Verdicts" }
+        h2 { "Verdict" }
         (verdicts)
     })
 }
@@ -183,17 +176,25 @@ async fn references(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -
 async fn by_level(page: &Page<'_>, question: Question<'_>) -> Result<Markup, PageError> {
     let with_one = Comparison::of(page, question, Level::Full).await?;
     let with_all = Comparison::of(page, question, Level::FullTransitive).await?;
-    let row = |&level: &Level| {
-        let is_in_force = question.summary.compatibility_level.as_deref() == Some(level.name());
-        let comparison = if level.is_transitive() { &with_all } else { &with_one };
-        verdicts::row(page, &question.summary.subject, comparison, (level, is_in_force))
-    };
+    let of_level = |level: Level| if level.is_transitive() { &with_all } else { &with_one };
+    let in_force = question.summary.compatibility_level.as_deref().and_then(Level::parse);
+    let row = |level| verdicts::row(page, &question.summary.subject, of_level(level), (level, Some(level) == in_force));
+    let others = Level::ALL.iter().copied().filter(|level| Some(*level) != in_force);
+    let headings = ["Level", "Verdict", "Reason"];
     Ok(html! {
-        (table("Verdicts", ["Level", "Verdict", "Reason"], Level::ALL.iter().map(row)))
-        p.muted {
-            "Each says whether the new version could follow the old one. "
-            "A transitive level also compares the live versions below the old one. "
-            "Content rules are applied only on the Check page."
+        @if let Some(level) = in_force {
+            (table("Verdict", headings, [row(level)]))
+            @if let Some(order) = of_level(level).order() { p { strong { (order.sentence()) } } }
         }
+        details open[in_force.is_none()] {
+            summary { "Other levels" }
+            (table("Other levels", headings, others.map(row)))
+            p.muted {
+                "Each says whether the new version could follow the old one. "
+                "A transitive level also compares the versions below the old one. "
+                "Content rules are applied only on the Check page."
+            }
+        }
+        (explained::losses(page, &with_one))
     })
 }

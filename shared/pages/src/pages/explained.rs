@@ -1,20 +1,23 @@
 //! What a schema would break in a subject, what cures that, and who is affected: for a check, a draft and a refused request.
 
 use super::difference;
+use super::posted::Posted;
 use crate::api::answers::{Content, Summary};
 use crate::api::name_of;
 use crate::comparison::{CheckRules, Comparison, Question, Verdict};
 use crate::error::PageError;
-use crate::html::{changes, code, verdicts};
+use crate::html::{changes, code, cut, diff, verdicts};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_api::SchemaReference;
 use registrar_client::calls;
-use registrar_explain::{Advice, Advised, Explanation, SettingPlace, Situation, Version, affected, for_caller};
+use registrar_explain::{
+    Advice, Advised, Explanation, Fix, Objection, Rename, SettingPlace, Situation, Version, affected, for_caller,
+};
 use registrar_formats::Budget;
+use registrar_formats::json_text::indented;
+use registrar_model::{Level, SchemaType, Subject};
 use serde_json::json;
-
-use registrar_model::{Level, Subject};
 
 /// A fix is proven against all versions that the level regards. They are held at once, so it takes no more steps to read them.
 const ADVICE_STEPS: u64 = 500_000;
@@ -38,18 +41,46 @@ pub(super) async fn changes(
     let mut comparison = Comparison::of(page, question, level).await?;
     let advice = advice(page, question, level, content, &comparison).await?;
     comparison.name_remedies(&advice);
-    let advice = advice.lines();
+    let others = advice.alternatives();
     Ok(html! {
         @if let Verdict::Incompatible(obstacles) = comparison.verdict(level) {
-            h2 { "What " (level.name()) " would accept" }
+            h2 { "Why " (level.name()) " refuses it" }
             (changes::obstacles(page, &summary.subject, &obstacles))
         }
         (losses(page, &comparison))
-        @if !advice.is_empty() { (code::plain("What to do", &advice.join("\n"))) }
+        @if let Some(fix) = advice.fix() { (suggested(page, content, fix)) }
+        @if !others.is_empty() {
+            h2 { "What else you can do" }
+            (code::plain("What else you can do", &others.join("\n")))
+        }
     })
 }
 
-fn losses(page: &Page<'_>, comparison: &Comparison) -> Markup {
+fn suggested(page: &Page<'_>, content: &Content, fix: &Fix) -> Markup {
+    // A serializer sends its schema on one line, in which nobody would find the edit.
+    let in_lines = |text: &str| match content.schema_type {
+        _ if content.schema.trim().contains('\n') => text.to_owned(),
+        SchemaType::Protobuf => text.replace(';', ";\n"),
+        _ => indented(text),
+    };
+    html! {
+        h2 { "Suggested fix" }
+        @match &fix.objection {
+            None => p { "This edit passes the whole check." }
+            Some(Objection::Guess(renames)) => p.notice.warn {
+                "This edit passes, but the rename is a guess."
+                @for Rename { old, new } in renames {
+                    " It is right only if " code { (cut::line(old)) } " has become " code { (cut::line(new)) } "."
+                }
+            }
+            Some(other) => p.notice.warn { "This edit passes, but " samp { (cut::line(&other.to_string())) } "." }
+        }
+        (diff::of(page, &in_lines(&content.schema), &in_lines(&fix.schema)))
+        (Posted::fixed(page, content, &fix.schema).fix_button(page))
+    }
+}
+
+pub(super) fn losses(page: &Page<'_>, comparison: &Comparison) -> Markup {
     section(page, "Values that are lost", &comparison.losses.iter().flat_map(Explanation::lines).collect::<Vec<_>>())
 }
 

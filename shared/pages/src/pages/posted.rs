@@ -7,6 +7,7 @@ use crate::html::code::pretty;
 use crate::html::controls::{check_box, hidden, hidden_context, long_text_area, select, text_field};
 use crate::html::links;
 use crate::page::Page;
+use crate::room;
 use maud::{Markup, html};
 use registrar_client::{Transport, calls};
 use registrar_formats::json_text::indented;
@@ -51,6 +52,40 @@ impl Posted {
         })
     }
 
+    /// The form with another text, and all else of `content`.
+    pub(crate) fn fixed(page: &Page<'_>, content: &Content, schema: &str) -> Self {
+        let members = [&content.references_json(), &content.metadata, &content.rule_set]
+            .map(|value| value.as_ref().map(|value| indented(&value.to_string())).unwrap_or_default());
+        Self {
+            schema_type: content.schema_type,
+            schema: schema.to_owned(),
+            members,
+            normalizes: page.fields.flag("normalize"),
+        }
+    }
+
+    /// The button that checks these texts, so that the visitor can register them next.
+    pub(crate) fn fix_button(&self, page: &Page<'_>) -> Markup {
+        let bytes: usize = self.members.iter().chain([&self.schema]).map(|text| room::of_text(text)).sum();
+        // The visible form needs as much again.
+        if bytes > page.room.left() / 3 || !page.room.take(bytes) {
+            return html! { p.muted { "The schema is too long to be fixed on this page. Use the command registrar check --fix." } };
+        }
+        html! {
+            form.actions method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" {
+                (hidden("token", &page.token))
+                (hidden_context(page))
+                (hidden("subject", &page.fields.text("subject")))
+                (hidden("language", &self.schema_type.name()))
+                (hidden("schema", &self.schema))
+                @for ((name, _), text) in JSON_MEMBERS.iter().zip(&self.members) { (hidden(name, text)) }
+                (hidden("normalize", &self.normalizes))
+                button { "Apply the fix" }
+                p.muted { "This checks the edited schema, and stores nothing." }
+            }
+        }
+    }
+
     /// The body of a registration.
     pub(crate) fn body(&self, page: &Page<'_>) -> Result<Value, PageError> {
         if self.schema.trim().is_empty() {
@@ -65,16 +100,17 @@ impl Posted {
     }
 
     pub(crate) fn content(&self, page: &Page<'_>) -> Result<Content, PageError> {
-        let listed = self.body(page)?.get_mut("references").map(Value::take).filter(|list| !list.is_null());
-        let references = listed.map(references).transpose();
+        let mut body = self.body(page)?;
+        let mut member = |name| body.get_mut(name).map(Value::take).filter(|value| !value.is_null());
+        let references = member("references").map(references).transpose();
         Ok(Content {
             schema_type: self.schema_type,
             schema: self.schema.clone(),
             references: references
                 .map_err(|error| PageError::invalid(format!("References: {error}.")))?
                 .unwrap_or_default(),
-            metadata: None,
-            rule_set: None,
+            metadata: member("metadata"),
+            rule_set: member("ruleSet"),
             guid: None,
         })
     }
@@ -111,7 +147,7 @@ impl Posted {
                     div.grow { (text_field("Subject", "subject", page.fields.text("subject"))) }
                     ({
                         select(
-                            "Language",
+                            "Type",
                             "language",
                             self.schema_type.name(),
                             languages,

@@ -19,7 +19,7 @@ use registrar_model::Subject;
 
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let subject = page.fields.subject()?;
-    let Refusals { stored, refusals } = page.api.fetch(calls::refusals(name_of(&subject))).await?;
+    let Refusals { stored, alone, refusals } = page.api.fetch(calls::refusals(name_of(&subject))).await?;
     let chosen = refusals.iter().find(|one| one.id == page.fields.text("request")).or(refusals.first());
     let details = if let Some(chosen) = chosen {
         details(page, &subject, chosen).await?
@@ -30,21 +30,21 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
         [
             html! { a href=(page.to(PageName::Refusals).with("subject", &subject).with("request", &one.id)) { (one.operation) " " (one.id) } },
             html! { bdi { (one.principal) } },
-            html! { (one.error_code) },
-            html! { (one.count) },
+            html! { samp { (one.error_code) } },
+            html! { samp { (one.count) } },
             instant(one.ts),
         ]
     };
     Ok(page.show("Refusals", &html! {
-        p { "These are the recent refused registrations and lookups of " (links::subject(page, &subject)) "." }
-        @if !stored { p.muted { "Only one process is asked. Several servers need REGISTRAR_STORE_REFUSALS, and a stack needs StoreRefusals." } }
+        p { "These are the recent refused registrations and lookups of " (links::subject(page, &subject)) ", apart from those in the web UI." }
+        @if !stored && !alone { p.muted { "Only one process is asked. Several servers need REGISTRAR_STORE_REFUSALS, and a stack needs StoreRefusals." } }
         @if !refusals.is_empty() { (table("Refusals", ["Request", "Who", "Error", "Count", "Last"], refusals.iter().map(row))) }
         (details)
     }))
 }
 
 async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -> Result<Markup, PageError> {
-    let head = html! { h2 { "Request " (refused.id) } p { (refused.message) } };
+    let head = html! { h2 { "Request " code { (refused.id) } } p { samp { (refused.message) } } };
     let Some(lookup) = Lookup::of(subject, refused) else {
         return Ok(html! { (head) p { "Its schema is not kept." } });
     };
@@ -60,10 +60,15 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
         };
         if !advice.is_empty() {
             for_caller(&api, &[], &mut advice).await?;
-            return Ok(verdicts::messages(page, &advice.iter().flat_map(Advice::lines).collect::<Vec<_>>()));
+            return Ok(verdicts::messages(page, &advice.iter().map(Advice::line).collect::<Vec<_>>()));
         }
         let schema = page.api.comparable(subject.context(), &content).await?;
         explained::changes(page, &page.api.through_alias().summary(subject).await?, &content, &schema).await
     };
-    Ok(html! { (head) (part(causes.await)?) h2 { "Text" } (code::schema(page, &content)) })
+    Ok(html! {
+        (head)
+        @if refused.had_metadata { p.notice { "The request also had metadata or rules. They are not kept, so a fix lacks them." } }
+        (part(causes.await)?)
+        h2 { "Text" } (code::schema(page, &content))
+    })
 }

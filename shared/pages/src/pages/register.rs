@@ -17,7 +17,8 @@ pub(crate) async fn change(page: &Page<'_>) -> Answer {
         stored => return stored,
     };
     // The refusal is shown in any case. The report only adds to it.
-    let report = check_report::of(page, &posted).await.ok().filter(|_| error.code.is_some() && !error.is_denial());
+    let report =
+        check_report::of(page, &posted, true).await.ok().filter(|_| error.code.is_some() && !error.is_denial());
     check::with_form(page, &posted, Some(&error), &report.unwrap_or_default()).await
 }
 

@@ -1,6 +1,5 @@
 //! The counts, and charts of the audit events of the last days (`docs/operate/monitoring.md`).
 
-use super::audit::in_words;
 use crate::address::PageName;
 use crate::api::Listed;
 use crate::api::answers::Event;
@@ -13,6 +12,7 @@ use maud::{Markup, html};
 use registrar_client::{Transport, calls};
 use registrar_http::DAY_MILLIS;
 use registrar_model::SchemaType;
+use registrar_text::in_words;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::time::UNIX_EPOCH;
@@ -60,10 +60,10 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                     }
                 }
             }
-            h2 { "Schemas by language" }
+            h2 { "Schemas by type" }
             ({
                 chart::rows(
-                    "Schemas by language",
+                    "Schemas by type",
                     &SchemaType::ALL.iter().map(language).collect::<Vec<_>>(),
                 )
             })

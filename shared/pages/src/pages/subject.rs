@@ -1,11 +1,10 @@
-//! A subject: its latest schema, its versions in time, its drafts, and the settings in force.
+//! A subject with one of its versions, in one of several views.
 
-use super::{download, drafts, in_force, linked_fields};
+use super::{drafts, history, in_force, toolbar, usage, version};
 use crate::address::PageName;
 use crate::api::answers::{StoredVersion, Summary};
-use crate::api::{found, permitted, side_by_side};
+use crate::api::found;
 use crate::error::PageError;
-use crate::html::controls::pager;
 use crate::html::notice::{badge, part};
 use crate::html::{command, links};
 use crate::page::{Answer, Page};
@@ -14,67 +13,76 @@ use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_model::Subject;
 
-const VERSIONS: usize = 20;
+const VIEWS: [(&str, &str); 7] = [
+    ("", "Fields"),
+    ("text", "Text"),
+    ("history", "History"),
+    ("references", "References"),
+    ("settings", "Settings"),
+    ("example", "Example"),
+    ("stored", "As stored"),
+];
 
+/// Without the field `version`, the address is that of the latest version, whichever that is.
 pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let asked = page.fields.subject()?;
     let Some(summary) = found(page.api.shown_subject(&asked).await)? else {
         return without_versions(page, &asked).await;
     };
-    let subject = &summary.subject;
-    let (timeline, drafts) = (timeline(page, &summary).await?, drafts::list(page, subject).await?);
-    let latest = part(latest(page, &summary).await)?;
-    let settings = permitted(in_force::of(page, subject).await)?;
-    Ok(page.show(
-        &subject.to_string(),
-        &html! {
-            @if *subject != asked {
-                p.notice { (links::scope(page, &asked)) " is an alias of this subject." }
+    let (subject, number) = (&summary.subject, page.fields.number("version")?);
+    let latest = summary.latest_version.or(summary.versions.last().copied()).or_else(|| summary.all_versions().pop());
+    let stored = page.api.version(subject, number.or(latest).unwrap_or_default()).await?;
+    page.visit.admit(stored.content.schema.len()).await;
+    let chosen = chosen_view(page);
+    let last_fetch = part(usage::last_fetch(page, subject, stored.version).await)?;
+    let view = part(view(page, &summary, &stored, chosen).await)?;
+    let here = page.to(page.name).with("subject", subject).with_some("version", number);
+    let is_offered =
+        |(name, _): &(&str, _)| *name != "settings" || page.may(Action::ReadConfig, Resource::Subject(subject));
+    Ok(page.show(&subject.to_string(), &html! {
+        @if *subject != asked { p.notice { (links::scope(page, &asked)) " is an alias of this subject." } }
+        (toolbar::of(page, &summary, &stored, chosen))
+        (facts(page, &summary, &stored))
+        (last_fetch)
+        nav.tabs aria-label="Views" {
+            @for (name, label) in VIEWS.into_iter().filter(is_offered) {
+                a href=(here.clone().with("view", name)) aria-current=[(name == chosen).then_some("page")] { (label) }
             }
-            p.muted {
-                (badge(summary.state()))
-                @if let Some(mode) = &summary.mode { " " (badge(mode)) }
-                @if let Some(number) = summary.latest_version { " " (links::version(page, subject, number)) }
-            }
-            (actions(page, &summary))
-            (latest)
-            div.split {
-                section {
-                    h2 #versions { "Versions" }
-                    (timeline)
-                    (drafts)
-                }
-                @if let Some(settings) = settings {
-                    section {
-                        h2 { "Settings in force" }
-                        (settings)
-                        p {
-                            a href=(page.to(PageName::Settings).with("scope", subject)) { "Settings of this subject" }
-                        }
-                    }
-                }
-            }
-        },
-    ))
+        }
+        (view)
+        @if matches!(chosen, "" | "history") { (part(drafts::list(page, subject).await)?) }
+    }))
 }
 
-/// The latest schema, on the first page of the versions.
-async fn latest(page: &Page<'_>, summary: &Summary) -> Result<Markup, PageError> {
-    let Some(number) = summary.latest_version.filter(|_| page.fields.given("before").is_none()) else {
-        return Ok(Markup::default());
-    };
-    let stored = page.api.version(&summary.subject, number).await?;
-    let view = |name| page.to_version(&summary.subject, number).with("view", name);
-    Ok(html! {
-        nav.tabs aria-label="Views" {
-            a href=(view("")) aria-current="true" { "Latest schema" }
-            a href=(view("text")) { "Text" }
-            a href=(view("references")) { "References" }
-            a href="#versions" { "History" }
+/// The field `before` names a page of the history.
+fn chosen_view(page: &Page<'_>) -> &'static str {
+    let asked = if page.fields.given("before").is_some() { "history" } else { page.fields.text("view") };
+    VIEWS.into_iter().map(|(name, _)| name).find(|name| *name == asked).unwrap_or_default()
+}
+
+async fn view(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, chosen: &str) -> Result<Markup, PageError> {
+    match chosen {
+        "history" => history::of(page, summary).await,
+        "settings" => Ok(html! {
+            (in_force::of(page, &summary.subject).await?)
+            p { a href=(page.to(PageName::Settings).with("scope", &summary.subject)) { "Settings of this subject" } }
+        }),
+        _ => version::view(page, stored, chosen).await,
+    }
+}
+
+fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
+    html! {
+        dl.facts {
+            div { dt { "Type" } dd { (links::language(stored.content.schema_type)) } }
+            div { dt { "Schema" } dd { (links::id(page, stored.subject.context(), stored.id)) } }
+            @if let Some(level) = &summary.compatibility_level { div { dt { "Level" } dd { (level) } } }
+            div { dt { "State" } dd { (badge(summary.state_of(stored.version))) } }
+            @if let Some(mode) = summary.unusual_mode() { div { dt { "Mode" } dd { (badge(mode)) } } }
+            div { dt { "By" } dd { (links::author(stored.created_by.as_deref())) } }
+            div { dt { "Written" } dd { (links::written(page, stored)) } }
         }
-        (linked_fields::of(page, &stored).await?)
-        div.actions { (download::buttons(page, &stored)) }
-    })
+    }
 }
 
 /// A subject may have settings and drafts before it has a version.
@@ -100,83 +108,4 @@ async fn without_versions(page: &Page<'_>, subject: &Subject) -> Answer {
     );
     *response.status_mut() = StatusCode::NOT_FOUND;
     Ok(response)
-}
-
-fn actions(page: &Page<'_>, summary: &Summary) -> Markup {
-    let subject = &summary.subject;
-    let to = |name| page.to(name).with("subject", subject);
-    let offers = |action| !summary.is_read_only() && page.may_change(action, Resource::Subject(subject));
-    let restores = offers(Action::UndeleteVersion) && page.may_skip_approval(subject);
-    let from_latest = |name| to(name).with_some("from", summary.latest_version);
-    html! {
-        div.actions.toolbar {
-            @if !summary.is_read_only() && page.may_register(subject) {
-                a.button href=(from_latest(PageName::Register)) { "Register a version" }
-            }
-            @if page.may(Action::CheckCompatibility, Resource::Subject(subject)) {
-                a.button.quiet href=(from_latest(PageName::Check)) { "Check a schema" }
-            }
-            @if summary.all_versions().len() > 1 {
-                a.button.quiet href=(to(PageName::Difference)) { "Compare versions" }
-            }
-            @if page.may(Action::ReadAudit, Resource::Subject(subject)) {
-                a.button.quiet href=(to(PageName::Audit)) { "Audit trail" }
-                a.button.quiet href=(to(PageName::Refusals)) { "Refusals" }
-            }
-            @if restores && !summary.deleted_versions.is_empty() {
-                a.button.quiet href=(to(PageName::Restore)) { "Restore" }
-            }
-            @if offers(Action::DeleteSubject) {
-                @if !summary.versions.is_empty() {
-                    a.button.danger href=(to(PageName::Delete)) { "Delete" }
-                } @else if offers(Action::DeletePermanently) {
-                    a.button.danger href=(to(PageName::Delete)) { "Delete permanently" }
-                }
-            }
-        }
-    }
-}
-
-async fn timeline(page: &Page<'_>, summary: &Summary) -> Result<Markup, PageError> {
-    let before: Option<u32> = page.fields.number("before")?;
-    let mut numbers = summary.all_versions();
-    numbers.retain(|number| before.is_none_or(|before| *number < before));
-    numbers.reverse();
-    let read =
-        |&number| async move { Ok(found(page.api.version(&summary.subject, number).await)?.map(StoredVersion::brief)) };
-    let versions = side_by_side(numbers.iter().take(VERSIONS).map(read).collect()).await?;
-    let first = page.to_subject(&summary.subject);
-    let next = numbers.get(VERSIONS).map(|_| first.clone().with("before", numbers[VERSIONS - 1]));
-    Ok(html! {
-        ol.timeline {
-            @for (at, stored) in versions.iter().enumerate() {
-                @if let Some(stored) = stored { (entry(page, summary, stored, numbers.get(at + 1).copied())) }
-            }
-        }
-        (pager(before.map(|_| first), next))
-    })
-}
-
-fn entry(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, previous: Option<u32>) -> Markup {
-    let (subject, number) = (&summary.subject, stored.version);
-    html! {
-        li {
-            p {
-                strong { (links::version(page, subject, number)) }
-                " "
-                (badge(summary.state_of(number)))
-                @if summary.latest_version == Some(number) { " " (badge("latest")) }
-            }
-            p.muted { "By " (links::author(stored.created_by.as_deref())) " · " (links::written(page, stored)) }
-            p.muted {
-                (links::language(stored.content.schema_type))
-                " · "
-                (links::id(page, subject.context(), stored.id))
-                @if let Some(previous) = previous {
-                    " · "
-                    a href=(page.to_difference(subject, previous, number)) { "changes since version " (previous) }
-                }
-            }
-        }
-    }
 }

@@ -1,23 +1,21 @@
 //! The list of subjects, and the search.
 
+use super::subject_list;
+use super::subject_search::{self, Hit, Reason};
 use crate::address::{Address, PageName};
-use crate::api::answers::{FoundVersion, StoredVersion, Summary};
-use crate::api::{Listed, found, side_by_side};
+use crate::api::Listed;
 use crate::error::PageError;
-use crate::html::controls::{check_box, cursor_pager, select, state_filter, table};
-use crate::html::notice::{badge, part};
-use crate::html::{command, cut, links, tree};
+use crate::html::command;
+use crate::html::controls::{check_box, select, state_filter};
+use crate::html::notice::part;
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
-use registrar_client::calls;
+use registrar_access::{Action, Resource};
+use registrar_client::{Transport, calls};
 use registrar_model::Subject;
 
-const ROWS: usize = 25;
-/// A page of a search may be empty. After so many, the visitor decides whether it goes on.
-const SEARCH_PAGES: usize = 12;
 /// The switch has these, and the page of contexts all.
 const CONTEXTS: usize = 100;
-const SHOWN_MATCHES: usize = 3;
 const BY: [(&str, &str); 7] = [
     ("", "Anything"),
     ("name", "Start of the name"),
@@ -34,10 +32,8 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let context = fields.context().as_str().to_owned();
     contexts.extend((!contexts.contains(&context)).then(|| context.clone()));
     let contexts = contexts.iter().map(|name| (name.as_str(), if name == "." { "Default" } else { name }));
-    let chosen = if is_everywhere(page) { "*" } else { &context };
+    let chosen = if fields.text("context") == "*" { "*" } else { &context };
     let ways = BY.into_iter().filter(|(by, _)| page.visit.settings().search || *by == "name");
-    // A grant for all subjects of a context covers the empty name, too.
-    let registers = page.may_register(&Subject::new(fields.context(), ""));
     let results = part(results(page).await)?;
     Ok(page.show(
         "Subjects",
@@ -69,154 +65,58 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                 button { "Search" }
             }
             p #announcement.unseen role="status" {}
-            div #results {
-                (results)
-                @if registers {
-                    div.actions { a.button.quiet href=(page.to_here(PageName::Register)) { "New subject" } }
-                }
-            }
+            div #results { (results) }
         },
     ))
 }
 
-fn is_everywhere(page: &Page<'_>) -> bool {
-    page.fields.text("context") == "*"
-}
-
-/// A subject, and the version in which a search has found something.
-struct Hit {
-    subject: Subject,
-    found: Option<FoundVersion>,
-}
-
 async fn results(page: &Page<'_>) -> Result<Markup, PageError> {
-    let (fields, words) = (&page.fields, page.fields.text("q").trim());
-    let context = if is_everywhere(page) { ":*:".to_owned() } else { format!(":{}:", fields.context().as_str()) };
-    let searches = !words.is_empty() && fields.text("by") != "name" && page.visit.settings().search;
-    let Listed { items, next } = if searches {
-        search(page, words, &context).await?
-    } else {
-        by_name(page, &format!("{context}{words}")).await?
-    };
-    let rows = side_by_side(items.iter().map(|hit| row(page, hit)).collect()).await?;
-    let rows: Vec<_> = rows.into_iter().flatten().collect();
-    let kept = ["q", "by", "context", "state", "older"].into_iter();
+    let fields = &page.fields;
+    let mut hits = subject_search::hits(page).await?;
+    let all = hits.items.len();
+    let is_close = |hit: &Hit| !matches!(hit.reason, Reason::Scattered);
+    if !fields.flag("scattered") && hits.items.iter().any(is_close) {
+        hits.items.retain(is_close);
+    }
+    let kept = ["q", "by", "context", "state", "older", "scattered"].into_iter();
     let first = kept.fold(page.to(PageName::Subjects), |address, name| address.with(name, fields.text(name)));
+    // A grant for all subjects of a context covers the empty name, too.
+    let registers = page.may_register(&Subject::new(fields.context(), ""));
     Ok(html! {
-        @if !rows.is_empty() {
-            ({
-                table(
-                    "Subjects",
-                    ["Subject", "State", "Language", "Level", "Versions", "Last change"],
-                    rows,
-                )
-            })
-        } @else if next.is_some() {
+        div.actions.total {
+            p {
+                (total(page, &hits).await?)
+                @if hits.items.len() < all {
+                    " · "
+                    a href=(first.clone().flag("scattered", true).with("cursor", fields.text("cursor"))) {
+                        (all - hits.items.len()) " more with the words in a namespace or in separate places"
+                    }
+                }
+            }
+            @if registers { a.button.quiet href=(page.to_here(PageName::Register)) { "New subject" } }
+        }
+        @if all == 0 && hits.next.is_some() {
             p.notice { "Nothing was found in this part of the registry. Continue on the next page." }
-        } @else { (nothing(page, &first)) }
-        (cursor_pager(page, first, next))
+        } @else if all == 0 { (nothing(page, &first)) }
+        (subject_list::of(page, &hits, &first).await?)
     })
 }
 
-async fn by_name(page: &Page<'_>, prefix: &str) -> Result<Listed<Hit>, PageError> {
-    let state = page.fields.text("state");
-    let list = calls::subjects().with_each("subjectPrefix", (!prefix.is_empty()).then_some(prefix)).with("limit", ROWS);
-    let list = list.flag("deleted", state == "all").flag("deletedOnly", state == "deleted");
-    let Listed { items, next } = page.api.list::<String>(list.with_each("cursor", page.fields.given("cursor"))).await?;
-    Ok(Listed { items: items.iter().map(|name| Hit { subject: Subject::parse(name), found: None }).collect(), next })
-}
-
-async fn search(page: &Page<'_>, words: &str, prefix: &str) -> Result<Listed<Hit>, PageError> {
-    let fields = &page.fields;
-    let search = calls::search(&terms(words, fields.text("by")))
-        .with_each("subjectPrefix", (!prefix.is_empty()).then_some(prefix));
-    let search = search.flag("deleted", fields.given("state").is_some()).flag("latestOnly", !fields.flag("older"));
-    let mut hits = Listed { items: Vec::new(), next: fields.given("cursor").map(str::to_owned) };
-    for _ in 0..SEARCH_PAGES {
-        let rest = search.clone().with("limit", ROWS - hits.items.len()).with_each("cursor", hits.next.take());
-        let Listed { items, next } = page.api.list::<FoundVersion>(rest).await?;
-        hits.items.extend(items.into_iter().map(|found| Hit { subject: found.subject.clone(), found: Some(found) }));
-        hits.next = next;
-        if hits.next.is_none() || hits.items.len() >= ROWS {
-            break;
-        }
+/// A list that is too long to be counted gets the registry's own count, if the visitor may read that.
+async fn total(page: &Page<'_>, hits: &Listed<Hit>) -> Result<Markup, PageError> {
+    let (count, is_first) = (hits.items.len(), page.fields.given("cursor").is_none());
+    let subjects = html! { samp { (count) } @if count == 1 { " subject" } @else { " subjects" } };
+    if is_first && hits.next.is_none() {
+        return Ok(subjects);
     }
-    hits.items.sort_by_cached_key(|hit| hit.found.as_ref().map(|found| found.rank(words)));
-    Ok(hits)
-}
-
-/// The terms of `docs/guides/search.md`. The last one is a prefix, since it may still be typed.
-fn terms(words: &str, by: &str) -> String {
-    if words.contains('"') {
-        let names_kind = words.split('"').next().is_some_and(|before| before.contains(':'));
-        return if by.is_empty() || names_kind { words.to_owned() } else { format!("{by}:{words}") };
-    }
-    let term = |word: &str| if by.is_empty() || word.contains(':') { word.to_owned() } else { format!("{by}:{word}") };
-    let terms = words.split_whitespace().map(term).collect::<Vec<_>>().join(" ");
-    if terms.ends_with('*') { terms } else { terms + "*" }
-}
-
-/// `None` if the subject is gone since it was listed, or is not in the wanted state.
-async fn row(page: &Page<'_>, hit: &Hit) -> Result<Option<[Markup; 6]>, PageError> {
-    let Some(summary) = found(page.api.summary(&hit.subject).await)? else { return Ok(None) };
-    if hit.found.is_some() && page.fields.text("state") == "deleted" && !summary.versions.is_empty() {
-        return Ok(None);
-    }
-    let highest = summary.all_versions().pop().unwrap_or_default();
-    let highest = found(page.api.version(&summary.subject, highest).await)?.map(StoredVersion::brief);
-    Ok(Some(cells(page, hit, &summary, highest.as_ref())))
-}
-
-fn cells(page: &Page<'_>, hit: &Hit, summary: &Summary, highest: Option<&StoredVersion>) -> [Markup; 6] {
-    let subject = &summary.subject;
-    let count = if summary.versions.is_empty() { summary.deleted_versions.len() } else { summary.versions.len() };
-    [
-        html! {
-            (links::subject(page, &hit.subject))
-            @if let Some(found) = &hit.found { (matches(page, found)) }
-        },
-        html! {
-            (badge(summary.state()))
-            @if let Some(mode) = summary.mode.as_deref().filter(|mode| *mode != "READWRITE") { " " (badge(mode)) }
-        },
-        html! {
-            @if let Some(highest) = highest { (links::language(highest.content.schema_type)) }
-        },
-        html! {
-            @if let Some(level) = &summary.compatibility_level {
-                a href=(page.to(PageName::Settings).with("scope", subject)) { (level) }
-            }
-        },
-        html! {
-            a href={ (page.to_subject(subject)) "#versions" } {
-                (count)
-                @if count == 1 { " version" } @else { " versions" }
-            }
-        },
-        html! {
-            @if let Some(highest) = highest { (links::written(page, highest)) }
-        },
-    ]
-}
-
-fn matches(page: &Page<'_>, found: &FoundVersion) -> Markup {
-    let more = found.match_count.saturating_sub(found.matches.len().min(SHOWN_MATCHES));
-    html! {
-        p.muted.matches {
-            "Found in "
-            (links::version(page, &found.subject, found.version))
-            @for one in found.matches.iter().take(SHOWN_MATCHES) {
-                " "
-                a href={ (page.to_version(&found.subject, found.version)) "#" (tree::anchor(&one.path)) } {
-                    code { (cut::line(&one.path)) }
-                }
-            }
-            @if more > 0 {
-                " and "
-                a href=(page.to_version(&found.subject, found.version)) { (more) " more" }
-            }
-        }
-    }
+    let counts =
+        if page.may(Action::ReadAudit, Resource::Registry) { Some(page.api.call(calls::stats()).await?) } else { None };
+    Ok(html! {
+        @if is_first { "These are the first " } @else { "These are the next " }
+        (subjects)
+        @if let Some(counts) = counts.filter(|counts| !counts.needs_recount) { "; the registry has " samp { (counts.subjects) } }
+        ". Narrow the list to sort it."
+    })
 }
 
 fn nothing(page: &Page<'_>, first: &Address) -> Markup {
@@ -237,23 +137,4 @@ fn nothing(page: &Page<'_>, first: &Address) -> Markup {
         &next,
         &command::register_first(page),
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::terms;
-
-    #[test]
-    fn words_become_terms() {
-        for (words, by, expected) in [
-            ("ord", "", "ord*"),
-            ("field:email  tag:P", "", "field:email tag:P*"),
-            ("email tag:PII", "field", "field:email tag:PII*"),
-            ("cust*", "record", "record:cust*"),
-            ("\"Team Blue\"", "owner", "owner:\"Team Blue\""),
-            ("tag:\"a b\"", "owner", "tag:\"a b\""),
-        ] {
-            assert_eq!(terms(words, by), expected);
-        }
-    }
 }

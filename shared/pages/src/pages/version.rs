@@ -1,145 +1,23 @@
-//! A version, in one of five views.
+//! The views of a version, and the change of its state.
 
-use super::{download, linked_fields, relations};
+use super::{linked_fields, relations};
 use crate::address::PageName;
-use crate::api::answers::{StoredVersion, Summary};
+use crate::api::answers::StoredVersion;
 use crate::api::name_of;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post};
-use crate::html::notice::{Done, badge, part};
+use crate::html::notice::Done;
 use crate::html::{code, links};
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
-use registrar_access::{Action, Resource};
+use registrar_access::Action;
 use registrar_client::calls;
 use registrar_codecs::{SchemaId, SchemaKey, hex};
 
-const VIEWS: [(&str, &str); 5] =
-    [("", "Fields"), ("text", "Text"), ("stored", "As stored"), ("references", "References"), ("example", "Example")];
-/// Each with the word on its button.
-const STATES: [(&str, &str); 2] = [("ENABLED", "Enable"), ("DEPRECATED", "Deprecate")];
 /// A longer example would not fit into the address of the decoder.
 const MAX_LINKED_BYTES: usize = 2_000;
 
-/// Without the field `version`, the address is that of the latest version, whichever that is.
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
-    let summary = page.api.shown_subject(&page.fields.subject()?).await?;
-    let latest = summary.latest_version.or_else(|| summary.all_versions().pop()).unwrap_or_default();
-    let stored = page.api.version(&summary.subject, page.fields.number("version")?.unwrap_or(latest)).await?;
-    let (subject, number, chosen) = (&stored.subject, stored.version, page.fields.text("view"));
-    page.visit.admit(stored.content.schema.len()).await;
-    let view = part(view(page, &stored, chosen).await)?;
-    let last_fetch = part(super::usage::last_fetch(page, subject, number).await)?;
-    let is_chosen = |name| name == chosen || (name == VIEWS[0].0 && VIEWS.iter().all(|(other, _)| *other != chosen));
-    Ok(page.show(
-        &subject.to_string(),
-        &html! {
-            (facts(page, &summary, &stored))
-            (last_fetch)
-            (actions(page, &summary, &stored))
-            nav.tabs aria-label="Views" {
-                @for (name, label) in VIEWS {
-                    a   href=(page.to_version(subject, number).with("view", name))
-                        aria-current=[is_chosen(name).then_some("page")]
-                    { (label) }
-                }
-            }
-            (view)
-        },
-    ))
-}
-
-fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
-    let (subject, number) = (&stored.subject, stored.version);
-    html! {
-        dl.facts {
-            div {
-                dt { "Version" }
-                dd { (links::version(page, subject, number)) " " (badge(summary.state_of(number))) }
-            }
-            div {
-                dt { "Of subject" }
-                dd { (links::subject(page, subject)) }
-            }
-            div {
-                dt { "Language" }
-                dd { (links::language(stored.content.schema_type)) }
-            }
-            div {
-                dt { "Schema id" }
-                dd { (links::id(page, subject.context(), stored.id)) }
-            }
-            div {
-                dt { "By" }
-                dd { (links::author(stored.created_by.as_deref())) }
-            }
-            div {
-                dt { "Written" }
-                dd { (links::written(page, stored)) }
-            }
-            @if let Some(guid) = &stored.content.guid {
-                div {
-                    dt { "Guid" }
-                    dd {
-                        a href=(page.to_here(PageName::Lookup).with("q", guid)) { (guid) }
-                    }
-                }
-            }
-        }
-    }
-}
-
-fn actions(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
-    let (subject, number, all) = (&stored.subject, stored.version, summary.all_versions());
-    let offers = |action| !summary.is_read_only() && page.may_change(action, Resource::Subject(subject));
-    let (older, newer) = (all.iter().rfind(|other| **other < number), all.iter().find(|other| **other > number));
-    let beside = |other: &u32| page.to_version(subject, *other).with("view", page.fields.text("view"));
-    let state = stored.state.as_deref().unwrap_or("ENABLED");
-    let changes_state = offers(Action::ChangeVersionState) && (state != "DISABLED" || page.may_skip_approval(subject));
-    let to = |name| page.to(name).of_version(subject, number);
-    html! {
-        div.actions.toolbar {
-            @if let Some(older) = older {
-                a.button.quiet rel="prev" href=(beside(older)) { "Older" }
-                a.button.quiet href=(page.to_difference(subject, *older, number)) { "What changed" }
-            }
-            @if let Some(newer) = newer {
-                a.button.quiet rel="next" href=(beside(newer)) { "Newer" }
-            }
-            (download::buttons(page, stored))
-            @if stored.is_deleted() {
-                @if offers(Action::UndeleteVersion) && page.may_skip_approval(subject) {
-                    a.button.quiet href=(to(PageName::Restore)) { "Restore" }
-                }
-                @if offers(Action::DeleteVersion) && offers(Action::DeletePermanently) {
-                    a.button.danger href=(to(PageName::Delete)) { "Delete permanently" }
-                }
-            } @else {
-                @if changes_state {
-                    ({
-                        post(
-                            page,
-                            PageName::State,
-                            &html! {
-                                (hidden("subject", subject)) (hidden("version", & number)) @
-                                for (name, label) in STATES { @ if name != state { button
-                                .quiet name = "state" value = (name) { (label) } } }
-                            },
-                        )
-                    })
-                }
-                @if changes_state && state != "DISABLED" {
-                    a.button.quiet href=(to(PageName::State)) { "Disable" }
-                }
-                @if offers(Action::DeleteVersion) {
-                    a.button.danger href=(to(PageName::Delete)) { "Delete" }
-                }
-            }
-        }
-    }
-}
-
-async fn view(page: &Page<'_>, stored: &StoredVersion, chosen: &str) -> Result<Markup, PageError> {
+pub(super) async fn view(page: &Page<'_>, stored: &StoredVersion, chosen: &str) -> Result<Markup, PageError> {
     let content = &stored.content;
     Ok(match chosen {
         "text" => html! {
@@ -153,7 +31,12 @@ async fn view(page: &Page<'_>, stored: &StoredVersion, chosen: &str) -> Result<M
         },
         "stored" => {
             html! {
-                p.muted { "The text that clients get, byte for byte." }
+                p.muted {
+                    "This is the text that clients get, byte for byte."
+                    @if let Some(guid) = &content.guid {
+                        " Its guid is " a href=(page.to_here(PageName::Lookup).with("q", guid)) { (guid) } "."
+                    }
+                }
                 (code::long(page, "Stored text", &content.schema))
             }
         }

@@ -45,7 +45,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
             form.filters action=(page.to(PageName::Versions)) {
                 ({
                     select(
-                        "Language",
+                        "Type",
                         "language",
                         language,
                         [("", "All")].into_iter().chain(languages),
@@ -58,7 +58,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                 ({
                     table(
                         "Versions",
-                        ["Subject", "Version", "Schema", "Language", "Written"],
+                        ["Subject", "Version", "Schema", "Type", "Written"],
                         items.iter().map(row),
                     )
                 })

@@ -1,6 +1,5 @@
 //! The webhooks with their failures, and the dead letters of one (`docs/guides/changes.md`).
 
-use super::audit::in_words;
 use crate::address::PageName;
 use crate::api::Listed;
 use crate::html::controls::{cursor_pager, hidden, long_table, post};
@@ -13,6 +12,7 @@ use registrar_access::{Action, Resource};
 use registrar_api::{DeadLetter, Webhook};
 use registrar_client::calls;
 use registrar_model::Subject;
+use registrar_text::in_words;
 
 const ROWS: usize = 50;
 

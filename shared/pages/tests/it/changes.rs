@@ -65,7 +65,7 @@ async fn a_file_is_checked_and_registered(table: TestTable) {
         ("check", "int32 b = 1", 200, "It is registered already , as version 1"),
         ("check", "int32 b", 200, "Parse failed"),
         ("check", "string b = 1", 200, "A.b with a new number, and 1 reserved"),
-        ("register", "string b = 1", 409, "What BACKWARD would accept"),
+        ("register", "string b = 1", 409, "Why BACKWARD refuses it"),
     ] {
         let part =
             |name: &str, text: &str| format!("--x\r\nContent-Disposition: form-data; name={name}\r\n\r\n{text}\r\n");

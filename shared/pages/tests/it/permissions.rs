@@ -17,12 +17,18 @@ const ROLES: [&str; 3] = ["viewer", "developer", "operator"];
 const CHANGES: [Change; 9] = [
     ("subject?subject=a", "Register a version", "register", &[("subject", "a"), ("schema", "")], 1),
     ("version?subject=a", "Deprecate", "state", &[("subject", "a"), ("version", "2"), ("state", "DEPRECATED")], 1),
-    ("version?subject=a", ">Delete<", "delete", &[("subject", "a"), ("version", "2"), ("confirmation", "a")], 1),
-    ("subject?subject=a", ">Delete<", "delete", &[("subject", "a"), ("confirmation", "a")], 1),
+    (
+        "version?subject=a",
+        ">Delete the version<",
+        "delete",
+        &[("subject", "a"), ("version", "2"), ("confirmation", "a")],
+        1,
+    ),
+    ("subject?subject=a", ">Delete the subject<", "delete", &[("subject", "a"), ("confirmation", "a")], 1),
     ("version?subject=a&version=1", ">Restore<", "restore", &[("subject", "a"), ("restored", "1")], 1),
     (
         "version?subject=a&version=1",
-        "Delete permanently",
+        "Delete the version permanently",
         "delete",
         &[("subject", "a"), ("version", "1"), ("permanent", "true"), ("confirmation", "a")],
         2,
@@ -97,7 +103,7 @@ async fn an_alias_hides_no_versions_and_names_its_target(table: TestTable) {
         site.done(&format!("PUT /config/{alias}"), json!({"alias": "target"})).await;
     }
     for (role, page, expected) in [
-        ("developer=own", "subjects", "own live Avro"),
+        ("developer=own", "subjects", "own Avro"),
         ("developer=own", "version?subject=own&version=1", "f int"),
         ("developer=own", "check?subject=own", "Normalize Check Keys"),
         ("developer", "version?subject=own&version=1", "f int"),

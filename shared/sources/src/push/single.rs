@@ -325,7 +325,8 @@ impl<'a> Submission<'a> {
 
     /// Keeps imports from being registered for a schema that is then refused.
     async fn check_before_imports(&self, plan: &[Step]) -> Result<(), Error> {
-        let style = Style::Plain;
+        let reporter = self.imports.options.reporter;
+        let style = Style::of(reporter);
         let mut lines: Vec<_> =
             plan.iter().filter(|step| step.action == Action::Refused).flat_map(|step| step.planned(style)).collect();
         if lines.is_empty() {
@@ -338,9 +339,7 @@ impl<'a> Submission<'a> {
             }
             lines = report.lines(style);
         }
-        for line in &lines {
-            self.imports.options.reporter.note(line);
-        }
+        reporter.report(&lines);
         Err(ErrorKind::Conflict.because("nothing is written"))
     }
 }

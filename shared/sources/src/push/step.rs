@@ -97,6 +97,11 @@ impl Step {
         matches!(self.action, Action::Refused | Action::Older) || !self.warnings.is_empty()
     }
 
+    /// Returns whether it neither forces a version nor brings back an older text.
+    pub fn is_routine(&self) -> bool {
+        self.accepted.is_none() && self.restores.is_none()
+    }
+
     /// Refuses the step if the report has findings.
     pub(super) fn refuse(&mut self, report: SchemaReport) {
         (self.warnings, self.advice) = (report.warnings, report.advice);
@@ -126,11 +131,14 @@ impl Step {
     pub fn planned(&self, style: Style) -> Vec<String> {
         let Self { subject, file, .. } = self;
         let (version, latest) = (self.version.unwrap_or_default(), self.latest.unwrap_or_default());
+        let from =
+            if style.is_for_person() && file.ends_with(subject) { String::new() } else { format!(" from {file}") };
         let what = match self.action {
-            Action::Create => Some(format!("create from {file}")),
-            Action::Update => Some(format!("update from {file}")),
+            Action::Create => Some(format!("create{from}")),
+            Action::Update => Some(format!("update{from}")),
             Action::Unchanged => None,
             Action::Older => Some(format!("{file} equals version {version}, but the latest stays {latest}")),
+            Action::Refused if from.is_empty() => Some("refused".to_owned()),
             Action::Refused => Some(format!("refused: {file}")),
         };
         let settings = if self.is_change() { self.settings().collect() } else { Vec::new() };

@@ -1,6 +1,7 @@
 //! One finding or warning, for people, for scripts and for GitHub.
 
 use crate::text::SourceFile;
+use registrar_client::Reporter;
 use registrar_explain::{Advised, Explanation};
 use registrar_formats::review::Site;
 use registrar_text::{printable_line, shorten};
@@ -21,16 +22,35 @@ const CYAN: u8 = 36;
 pub enum Style {
     /// A file or a log.
     Plain,
-    /// A terminal.
+    /// The same with colours.
     Coloured,
+    /// A person. No script relies on this form, so the sentence of a finding comes before its code.
+    Terminal {
+        /// Whether it has colours.
+        is_coloured: bool,
+    },
     /// A workflow run, which makes annotations of the findings.
     Github,
 }
 
 impl Style {
+    /// Returns the style of the reports that go to a reporter.
+    pub fn of(reporter: &dyn Reporter) -> Self {
+        if reporter.is_for_person() { Self::Terminal { is_coloured: false } } else { Self::Plain }
+    }
+
+    /// Returns whether lines that say nothing new may be left out.
+    pub fn is_for_person(self) -> bool {
+        matches!(self, Self::Terminal { .. })
+    }
+
     pub(super) fn paint(self, colour: u8, text: &str) -> String {
         let text = printable_line(text);
-        if self == Self::Coloured { format!("\x1b[{colour}m{text}\x1b[0m") } else { text.into_owned() }
+        if matches!(self, Self::Coloured | Self::Terminal { is_coloured: true }) {
+            format!("\x1b[{colour}m{text}\x1b[0m")
+        } else {
+            text.into_owned()
+        }
     }
 }
 
@@ -133,9 +153,13 @@ impl Finding {
         parts.into_iter().flatten().collect()
     }
 
-    fn head(&self) -> String {
+    fn head(&self, text: &str) -> String {
+        format!("{}{text}", if self.is_warning() { "warning: " } else { "" })
+    }
+
+    /// The kind, the path and the comparison.
+    fn code(&self) -> String {
         let parts = [
-            self.is_warning().then(|| "warning: ".to_owned()),
             Some(self.kind.to_owned()),
             self.path.as_ref().map(|path| format!(" at {path}")),
             self.field.as_ref().map(|field| format!(" ({field})")),
@@ -153,8 +177,16 @@ impl Finding {
         all
     }
 
-    fn lines(&self, details: &[String], style: Style) -> Vec<String> {
-        let mut all = vec![format!("  {}", style.paint(if self.is_warning() { YELLOW } else { RED }, &self.head()))];
+    fn lines(&self, mut details: Vec<String>, style: Style) -> Vec<String> {
+        let head = if style.is_for_person() {
+            details.push(self.code());
+            // Only the sentence of an explanation names its field.
+            let place = self.path.as_ref().filter(|_| self.explanation.is_none()).map(|path| format!("{path}: "));
+            self.head(&(place.unwrap_or_default() + &details.remove(0)))
+        } else {
+            self.head(&self.code())
+        };
+        let mut all = vec![format!("  {}", style.paint(if self.is_warning() { YELLOW } else { RED }, &head))];
         all.extend(self.place.as_ref().map(|Place { file, line, excerpt, .. }| {
             format!("    {} {}", style.paint(CYAN, &format!("{file}:{line}:")), printable_line(excerpt))
         }));
@@ -167,7 +199,7 @@ impl Finding {
         let file = self.place.as_ref().map_or(source, |place| &place.file);
         let file = escaped(file.trim_start_matches("./")).replace(':', "%3A").replace(',', "%2C");
         let line = self.place.as_ref().map(|place| format!(",line={}", place.line)).unwrap_or_default();
-        let text = details.iter().fold(self.head(), |text, detail| format!("{text}\n  {detail}"));
+        let text = details.iter().fold(self.head(&self.code()), |text, detail| format!("{text}\n  {detail}"));
         let severity = if self.is_warning() { "warning" } else { "error" };
         printable_line(&format!("::{severity} file={file}{line},title={}::{}", self.kind, escaped(&text))).into_owned()
     }
@@ -187,7 +219,7 @@ pub(crate) fn explained_lines<'a>(
             details.append(&mut advice);
             all.push(finding.annotation(source, &details));
         } else {
-            all.extend(finding.lines(&details, style));
+            all.extend(finding.lines(details, style));
         }
     }
     if !all.is_empty() {

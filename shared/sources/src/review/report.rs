@@ -31,6 +31,9 @@ pub struct SchemaReport {
     /// Sentences on who depends on the subject.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub affected: Vec<String>,
+    /// Whether its own text and file name are those of the version before. An import may have changed.
+    #[serde(skip)]
+    pub is_unedited: bool,
     /// The schema that the fix is for.
     #[serde(skip)]
     pub schema: Option<Rc<SchemaText>>,
@@ -97,6 +100,14 @@ impl SchemaReport {
         merge_causes(reports.iter_mut().flat_map(|Self { source, findings, warnings, .. }| {
             std::iter::repeat(source.as_str()).zip(findings.iter_mut().chain(warnings))
         }));
+    }
+
+    /// Returns whether nobody has edited the schema, and no import has changed anything that matters to it.
+    pub fn is_unaffected(&self) -> bool {
+        self.is_unedited
+            && matches!(self.verdict, Verdict::Compatible | Verdict::Clean)
+            && self.warnings.is_empty()
+            && self.upgrade.is_none_or(|order| order == UpgradeOrder::Any)
     }
 
     /// Returns the report as text that is safe for a terminal.

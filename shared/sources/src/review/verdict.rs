@@ -39,7 +39,10 @@ impl Review {
         let settings = &history.settings;
         let level = self.level.or(settings.level).unwrap_or(Level::Backward);
         let policy = self.policy.or(settings.policy).unwrap_or(Policy::Strict);
-        let report = CheckRules { level, policy, subject: None, review: self }.judge(history)?;
+        let mut report = CheckRules { level, policy, subject: None, review: self }.judge(history)?;
+        report.is_unedited = history.earlier.back().is_some_and(|old| {
+            old.own.text == history.new.own.text && old.own.path().file_name() == history.new.own.path().file_name()
+        });
         Ok(settings.excuse(report, history.earlier.back(), &history.new, self.reporter))
     }
 }

@@ -38,7 +38,7 @@ async fn list(call: Call) -> Answer {
     }
     refusals.sort_by_key(|one| std::cmp::Reverse(one.ts));
     refusals.truncate(MAX_OF_SUBJECT);
-    json(&Refusals { stored: call.options().stores_refusals, refusals })
+    json(&Refusals { stored: call.options().stores_refusals, alone: call.options().is_alone, refusals })
 }
 
 async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedRequest>, Failure> {

@@ -1,0 +1,72 @@
+//! Two texts as one list of numbered lines, in which those far from a change are folded.
+
+use super::changed_lines::{self, Line};
+use super::code::{MAX_COLOURED_BYTES, coloured};
+use super::cut::{self, Fitting};
+use crate::page::Page;
+use maud::{Markup, html};
+
+/// So many lines stay visible on each side of a change.
+const AROUND: usize = 3;
+/// A text with more lines has no colours, and its folds cannot be opened.
+const MAX_WHOLE_LINES: usize = 4_000;
+/// A line with its numbers and colours takes up to so many times the room of its text.
+const GROWTH: usize = 20;
+
+pub(crate) fn of(page: &Page<'_>, old: &str, new: &str) -> Markup {
+    let lines = changed_lines::of(old, new);
+    let is_whole =
+        lines.len() <= MAX_WHOLE_LINES && old.len().max(new.len()) <= MAX_COLOURED_BYTES.min(page.room.left() / GROWTH);
+    let parts = parts(&lines);
+    let show = |part: &&[Line<'_>]| {
+        html! {
+            @if let [only] = part {
+                (line(only, is_whole))
+            } @else if is_whole {
+                details {
+                    summary { samp { (part.len()) } " unchanged lines" }
+                    @for one in *part { (line(one, true)) }
+                }
+            } @else {
+                p { samp { (part.len()) } " unchanged lines are left out" }
+            }
+        }
+    };
+    let shown = Fitting::of(page, parts.len(), parts.iter().map(show));
+    html! {
+        (shown.note("lines and folds", "Download the texts to compare all of them."))
+        div.diff { (shown) }
+    }
+}
+
+/// Each part is one visible line, or several that are folded.
+fn parts<'l, 'a>(lines: &'l [Line<'a>]) -> Vec<&'l [Line<'a>]> {
+    let (mut all, mut done) = (Vec::new(), 0);
+    for run in lines.chunk_by(|one, next| one.is_changed() == next.is_changed()) {
+        let start = if done == 0 { 0 } else { AROUND };
+        done += run.len();
+        let end = if done == lines.len() { run.len() } else { run.len().saturating_sub(AROUND) };
+        if run[0].is_changed() || end <= start + AROUND {
+            all.extend(run.chunks(1));
+        } else {
+            all.extend(run[..start].chunks(1).chain([&run[start..end]]).chain(run[end..].chunks(1)));
+        }
+    }
+    all
+}
+
+fn line(line: &Line<'_>, has_colours: bool) -> Markup {
+    let text = cut::line(line.text);
+    let text = if has_colours {
+        coloured(&text)
+    } else {
+        html! { (text) }
+    };
+    let class = line.is_changed().then_some(if line.old.is_some() { "removed" } else { "added" });
+    html! {
+        code class=[class] {
+            @for number in [line.old, line.new] { i { @if let Some(number) = number { (number) } } }
+            @if line.is_changed() { mark { (text) } } @else { span { (text) } }
+        }
+    }
+}

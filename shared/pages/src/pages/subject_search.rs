@@ -1,0 +1,172 @@
+//! The subjects that the list is asked for, and why each was found.
+
+use crate::api::answers::FoundVersion;
+use crate::api::{Listed, found, side_by_side};
+use crate::error::PageError;
+use crate::html::{cut, tree};
+use crate::page::Page;
+use maud::{Markup, html};
+use registrar_client::calls;
+use registrar_formats::search::SearchTerms;
+use registrar_model::{SchemaContent, SchemaType, Subject};
+
+/// So many names, or results of a search, are read at a time. Only a list that has no more is counted and can be sorted.
+const NAMES: usize = 1_000;
+const RESULTS: usize = 100;
+/// A page of a search may be empty. After so many, the visitor decides whether it goes on.
+const SEARCH_PAGES: usize = 12;
+const SHOWN_MATCHES: usize = 3;
+
+pub(super) struct Hit {
+    pub(super) subject: Subject,
+    pub(super) reason: Reason,
+}
+
+pub(super) enum Reason {
+    /// There was no search.
+    Listed,
+    /// Types or fields of this version match.
+    Entities(FoundVersion),
+    Name,
+    Owners(String),
+    /// The words are in a namespace, or each in another place.
+    Scattered,
+}
+
+pub(super) async fn hits(page: &Page<'_>) -> Result<Listed<Hit>, PageError> {
+    let (fields, words) = (&page.fields, page.fields.text("q").trim());
+    let context =
+        if fields.text("context") == "*" { ":*:".to_owned() } else { format!(":{}:", fields.context().as_str()) };
+    if words.is_empty() || fields.text("by") == "name" || !page.visit.settings().search {
+        return by_name(page, &format!("{context}{words}")).await;
+    }
+    let terms = terms(words, fields.text("by"));
+    let Listed { mut items, next } = search(page, &terms, &context).await?;
+    if fields.text("state") == "deleted" {
+        items = of_deleted_subjects(page, items).await?;
+    }
+    // Each subject is listed once, with its newest version that matches.
+    items.reverse();
+    items.dedup_by(|one, other| one.subject == other.subject);
+    items.reverse();
+    items.sort_by_cached_key(|found| found.rank(words));
+    let hit = |found: FoundVersion| Hit { subject: found.subject.clone(), reason: Reason::of(found, &terms) };
+    Ok(Listed { items: items.into_iter().map(hit).collect(), next })
+}
+
+async fn by_name(page: &Page<'_>, prefix: &str) -> Result<Listed<Hit>, PageError> {
+    let state = page.fields.text("state");
+    let list = calls::subjects().with("subjectPrefix", prefix).with("limit", NAMES);
+    let list = list.flag("deleted", state == "all").flag("deletedOnly", state == "deleted");
+    let Listed { items, next } = page.api.list::<String>(list.with_each("cursor", page.fields.given("cursor"))).await?;
+    Ok(Listed {
+        items: items.iter().map(|name| Hit { subject: Subject::parse(name), reason: Reason::Listed }).collect(),
+        next,
+    })
+}
+
+async fn search(page: &Page<'_>, terms: &str, prefix: &str) -> Result<Listed<FoundVersion>, PageError> {
+    let fields = &page.fields;
+    let search = calls::search(terms).with("subjectPrefix", prefix);
+    let search = search.flag("deleted", fields.given("state").is_some()).flag("latestOnly", !fields.flag("older"));
+    let mut all = Listed { items: Vec::new(), next: fields.given("cursor").map(str::to_owned) };
+    for _ in 0..SEARCH_PAGES {
+        let rest = search.clone().with("limit", RESULTS - all.items.len()).with_each("cursor", all.next.take());
+        let Listed { items, next } = page.api.list::<FoundVersion>(rest).await?;
+        all.items.extend(items);
+        all.next = next;
+        if all.next.is_none() || all.items.len() >= RESULTS {
+            break;
+        }
+    }
+    Ok(all)
+}
+
+async fn of_deleted_subjects(page: &Page<'_>, all: Vec<FoundVersion>) -> Result<Vec<FoundVersion>, PageError> {
+    let check = |one: FoundVersion| async move {
+        let is_deleted = one.deleted
+            && found(page.api.summary(&one.subject).await)?.is_some_and(|summary| summary.versions.is_empty());
+        Ok(is_deleted.then_some(one))
+    };
+    Ok(side_by_side(all.into_iter().map(check).collect()).await?.into_iter().flatten().collect())
+}
+
+/// The terms of `docs/guides/search.md`. The last one is a prefix, since it may still be typed.
+fn terms(words: &str, by: &str) -> String {
+    if words.contains('"') {
+        let names_kind = words.split('"').next().is_some_and(|before| before.contains(':'));
+        return if by.is_empty() || names_kind { words.to_owned() } else { format!("{by}:{words}") };
+    }
+    let term = |word: &str| if by.is_empty() || word.contains(':') { word.to_owned() } else { format!("{by}:{word}") };
+    let terms = words.split_whitespace().map(term).collect::<Vec<_>>().join(" ");
+    if terms.ends_with('*') { terms } else { terms + "*" }
+}
+
+impl Reason {
+    fn of(found: FoundVersion, terms: &str) -> Self {
+        let owners = found.owners.join(", ");
+        if !found.matches.is_empty() {
+            Self::Entities(found)
+        } else if is_all_in(terms, found.subject.name()) {
+            Self::Name
+        } else if terms.contains("owner:") || is_all_in(terms, &owners) {
+            Self::Owners(owners)
+        } else {
+            Self::Scattered
+        }
+    }
+
+    pub(super) fn shown(&self, page: &Page<'_>) -> Markup {
+        let text = match self {
+            Self::Listed => return Markup::default(),
+            Self::Entities(found) => entities(page, found),
+            Self::Name => html! { "The name matches." },
+            Self::Owners(owners) => html! { "Its owner is " bdi { (cut::line(owners)) } "." },
+            Self::Scattered => html! { "The words are in its namespace, or in separate places." },
+        };
+        html! { p.muted.matches { (text) } }
+    }
+}
+
+/// Whether the terms would find an empty schema under this name.
+fn is_all_in(terms: &str, name: &str) -> bool {
+    let empty = SchemaContent {
+        schema_type: SchemaType::Json,
+        text: "{}".to_owned(),
+        references: Vec::new(),
+        metadata: None,
+        rule_set: None,
+    };
+    SearchTerms::parse(terms).is_ok_and(|terms| matches!(terms.matches(name, &empty), Ok(Some(_))))
+}
+
+fn entities(page: &Page<'_>, found: &FoundVersion) -> Markup {
+    let more = found.match_count.saturating_sub(found.matches.len().min(SHOWN_MATCHES));
+    html! {
+        @if page.fields.flag("older") { "In version " samp { (found.version) } ": " }
+        @for (at, one) in found.matches.iter().take(SHOWN_MATCHES).enumerate() {
+            @if at > 0 { ", " }
+            a href={ (page.to_version(&found.subject, found.version)) "#" (tree::anchor(&one.path)) } { code { (cut::line(&one.path)) } }
+        }
+        @if more > 0 { " and " samp { (more) } " more" }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::terms;
+
+    #[test]
+    fn words_become_terms() {
+        for (words, by, expected) in [
+            ("ord", "", "ord*"),
+            ("field:email  tag:P", "", "field:email tag:P*"),
+            ("email tag:PII", "field", "field:email tag:PII*"),
+            ("cust*", "record", "record:cust*"),
+            ("\"Team Blue\"", "owner", "owner:\"Team Blue\""),
+            ("tag:\"a b\"", "owner", "tag:\"a b\""),
+        ] {
+            assert_eq!(terms(words, by), expected);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+//! The menus and buttons on the page of a subject.
+
+use super::download;
+use crate::address::PageName;
+use crate::api::answers::{StoredVersion, Summary};
+use crate::html::controls::{hidden, post};
+use crate::html::notice::badge;
+use crate::page::Page;
+use maud::{Markup, html};
+use registrar_access::{Action, Resource};
+
+/// The menu has so many versions on each side of the shown one.
+const NEARBY: usize = 10;
+/// Each with the word on its button.
+const STATES: [(&str, &str); 2] = [("ENABLED", "Enable"), ("DEPRECATED", "Deprecate")];
+
+pub(super) fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, view: &str) -> Markup {
+    let (subject, number) = (&summary.subject, stored.version);
+    let to = |name| page.to(name).with("subject", subject);
+    let older = summary.all_versions().into_iter().rfind(|other| *other < number);
+    let restores = offers(page, summary, Action::UndeleteVersion) && page.may_skip_approval(subject);
+    let is_one_restored = stored.is_deleted() && page.fields.given("version").is_some();
+    html! {
+        div.actions.toolbar {
+            (version_menu(page, summary, number, view))
+            @if let Some(older) = older { a.button.quiet href=(page.to_difference(subject, older, number)) { "What changed" } }
+            @if !summary.is_read_only() && page.may_register(subject) {
+                a.button href=(to(PageName::Register).with("from", number)) { "Register a version" }
+            }
+            @if page.may(Action::CheckCompatibility, Resource::Subject(subject)) {
+                a.button.quiet href=(to(PageName::Check).with("from", number)) { "Check a schema" }
+            }
+            @if restores && !summary.deleted_versions.is_empty() {
+                a.button.quiet href=(to(PageName::Restore).with_some("version", is_one_restored.then_some(number))) { "Restore" }
+            }
+            details.menu name="menu" {
+                summary.button.quiet { "More" }
+                div {
+                    p { "This version" }
+                    (download::buttons(page, stored))
+                    (of_version(page, summary, stored))
+                    @let others = of_subject(page, summary);
+                    @if !others.0.is_empty() { p { "The subject" } (others) }
+                }
+            }
+        }
+    }
+}
+
+fn offers(page: &Page<'_>, summary: &Summary, action: Action) -> bool {
+    !summary.is_read_only() && page.may_change(action, Resource::Subject(&summary.subject))
+}
+
+fn version_menu(page: &Page<'_>, summary: &Summary, shown: u32, view: &str) -> Markup {
+    let all = summary.all_versions();
+    let at = all.partition_point(|other| *other < shown);
+    let nearby = &all[at.saturating_sub(NEARBY)..all.len().min(at + NEARBY + 1)];
+    let label =
+        |number| html! { "Version " samp { (number) } @if summary.latest_version == Some(number) { " (latest)" } };
+    html! {
+        details.menu name="menu" {
+            summary.button.quiet { span { (label(shown)) } }
+            div {
+                @for &number in nearby.iter().rev() {
+                    a href=(page.to_version(&summary.subject, number).with("view", view)) aria-current=[(number == shown).then_some("true")] {
+                        (label(number))
+                        @if summary.state_of(number) != "enabled" { " " (badge(summary.state_of(number))) }
+                    }
+                }
+                @if nearby.len() < all.len() { a href=(page.to_subject(&summary.subject).with("view", "history")) { "All versions" } }
+            }
+        }
+    }
+}
+
+fn of_version(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
+    let (subject, number) = (&stored.subject, stored.version);
+    let offers = |action| offers(page, summary, action);
+    let state = stored.state.as_deref().unwrap_or("ENABLED");
+    let to = |name| page.to(name).of_version(subject, number);
+    let states = html! {
+        (hidden("subject", subject))
+        (hidden("version", &number))
+        @for (name, label) in STATES { @if name != state { button.quiet name="state" value=(name) { (label) } } }
+    };
+    html! {
+        @if !stored.is_deleted() {
+            @if offers(Action::ChangeVersionState) && (state != "DISABLED" || page.may_skip_approval(subject)) {
+                (post(page, PageName::State, &states))
+                @if state != "DISABLED" { a href=(to(PageName::State)) { "Disable" } }
+            }
+            @if offers(Action::DeleteVersion) { a.danger href=(to(PageName::Delete)) { "Delete the version" } }
+        } @else if offers(Action::DeleteVersion) && offers(Action::DeletePermanently) {
+            a.danger href=(to(PageName::Delete)) { "Delete the version permanently" }
+        }
+    }
+}
+
+fn of_subject(page: &Page<'_>, summary: &Summary) -> Markup {
+    let to = |name| page.to(name).with("subject", &summary.subject);
+    html! {
+        @if page.may(Action::ReadAudit, Resource::Subject(&summary.subject)) {
+            a href=(to(PageName::Audit)) { "Audit trail" }
+            a href=(to(PageName::Refusals)) { "Refusals" }
+        }
+        @if offers(page, summary, Action::DeleteSubject) {
+            @if !summary.versions.is_empty() {
+                a.danger href=(to(PageName::Delete)) { "Delete the subject" }
+            } @else if offers(page, summary, Action::DeletePermanently) {
+                a.danger href=(to(PageName::Delete)) { "Delete the subject permanently" }
+            }
+        }
+    }
+}
