@@ -4,7 +4,7 @@
     sessions.py --update [PAGE...]   writes the outputs that differ into the pages
 
 * The blocks of a page run in one bash, in a new folder that is also HOME, with a copy of `files/NAME/` for the page NAME.md.
-* A command starts with `$ `, and its further lines with `> `. Stdout and stderr follow, then `[exit N]` unless N is 0.
+* A command starts with `$ `, and its further lines with `> `. What a terminal shows follows, then `[exit N]` unless N is 0.
 * In the output, `…` stands for any text, also for several lines.
 * A command that ends with ` &` runs until the page ends. Its first line on stdout is awaited and shown: `registrar serve &`.
 * Each port of 127.0.0.1 is replaced by a free one.
@@ -22,6 +22,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.ports import reserved_address
 from serve.process import ROOT, binary
+from serve.terminal import terminal
 
 BLOCK = re.compile(r"^```console\n(.*?)^```", re.S | re.M)
 STEP = re.compile(r"^\$ (.*\n(?:>(?: .*)?\n)*)((?:(?!\$ ).*\n)*)", re.M)
@@ -52,13 +53,15 @@ def play(commands, files=None):
         Path(outer, "registrar").symlink_to(os.path.abspath(binary()))
         env = {"PATH": outer + os.pathsep + os.environ["PATH"], "HOME": str(work), "USER": "ann", "LC_ALL": "C.UTF-8",
                "PYTHONPATH": os.environ.get("PYTHONPATH", ""), "READY": outer + "/ready", "REGISTRAR_LISTEN": addresses[DEFAULT_ADDRESS]}
-        shell = subprocess.Popen(["bash", "-c", readdressed(script, addresses)], cwd=work, env=env, stdin=subprocess.DEVNULL,
-                                 stdout=log, stderr=log, start_new_session=True)
-        try:
-            shell.wait(SECONDS)
-        finally:
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(shell.pid, signal.SIGKILL)
+        env |= {"NO_COLOR": "1", "TERM": "dumb", "GIT_PAGER": "cat"}
+        with terminal(log.buffer) as screen:
+            shell = subprocess.Popen(["bash", "-c", readdressed(script, addresses)], cwd=work, env=env, stdin=subprocess.DEVNULL,
+                                     stdout=screen, stderr=screen, start_new_session=True)
+            try:
+                shell.wait(SECONDS)
+            finally:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(shell.pid, signal.SIGKILL)
         log.seek(0)
         printed = readdressed(log.read(), {real: shown for shown, real in addresses.items()}).replace(str(work), "~")
     *parts, rest = printed.split("\x1e")
