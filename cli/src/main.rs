@@ -53,12 +53,14 @@ fn main() -> ExitCode {
 
 /// Starts the log of a command that has no configuration, and warns of mistyped variables.
 fn start_tool() -> Result<(), Failure> {
-    // A person has just asked for the change, and needs no audit line about it.
-    let levels = std::io::stderr().is_terminal().then(|| "info,registrar::audit=warn".to_owned());
-    let values = Values::from_variables(
-        |about| about.name == declared::RUST_LOG.name(),
-        |name| std::env::var(name).ok().or_else(|| levels.clone().filter(|_| name == declared::RUST_LOG.name())),
-    );
+    let variable = |name: &str| match std::env::var(name) {
+        // A person has just asked for the change, and needs no audit line about it.
+        Err(_) if name == declared::RUST_LOG.name() && std::io::stderr().is_terminal() => {
+            Some("info,registrar::audit=warn".to_owned())
+        }
+        value => value.ok(),
+    };
+    let values = Values::from_variables(|about| about.name == declared::RUST_LOG.name(), variable);
     registrar_server::start_log(&values.map_err(|error| error.to_string())?);
     for warning in unknown_variables(std::env::vars_os()) {
         output::note(&format!("warning: {warning}"));

@@ -65,7 +65,9 @@ impl Push {
             let is_shown =
                 |step: &&Step| step.needs_attention() || !(self.report.quiet || (is_brief && step.is_routine()));
             print_lines(plan.iter().filter(is_shown).flat_map(|step| step.planned(style)))?;
-            print_lines(total.take_if(|_| !is_brief))?;
+            if !is_brief {
+                print_lines(total.take())?;
+            }
         }
         let done = match refused {
             0 if self.dry_run => Ok(()),
@@ -76,7 +78,8 @@ impl Push {
         let count = written.len();
         match output {
             Output::Table if self.report.quiet && done.is_ok() => {}
-            Output::Table => print_lines(written.into_iter().chain(total.filter(|_| done.is_ok())))?,
+            Output::Table if done.is_ok() => print_lines(written.into_iter().chain(total))?,
+            Output::Table => print_lines(written)?,
             Output::Json => {
                 let mut answer = json!({"plan": plan, "changes": changes, "unchanged": unchanged, "refused": refused, "written": count});
                 if !gone.is_empty() {

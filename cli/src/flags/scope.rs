@@ -32,7 +32,7 @@ impl ScopeFlags {
     ) -> Result<(), Failure> {
         let (client, subject) = (self.server.open().await?, self.subject.as_ref());
         let scope = subject.map(ToString::to_string).unwrap_or_default();
-        let meant = missing_flag(&scope).filter(|_| !self.reset && change.is_none());
+        let meant = if self.reset || change.is_some() { None } else { missing_flag(&scope) };
         if self.reset {
             client.call(calls::reset(setting, &scope)).await?;
         } else if let Some(mut change) = change {

@@ -166,7 +166,7 @@ impl Comparison {
 
     /// `None` unless all versions that count were compared.
     pub(crate) fn order(&self) -> Option<UpgradeOrder> {
-        self.safety.order().filter(|_| self.cut.is_none() && !self.compared.is_empty())
+        if self.cut.is_some() || self.compared.is_empty() { None } else { self.safety.order() }
     }
 
     pub(crate) fn verdict(&self, level: Level) -> Verdict<'_> {

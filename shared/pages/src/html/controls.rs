@@ -189,8 +189,8 @@ pub(crate) fn numbered_pager(
             nav.actions.pages aria-label="Pages" {
                 @if let Some(first) = first { a.button.quiet href=(first) { "First page" } }
                 @if number > 1 { a.button.quiet rel="prev" href=(to(number - 1)) { "Previous page" } }
-                @for other in (1..=pages).filter(|_| pages > 1) {
-                    a href=(to(other)) aria-current=[(other == number).then_some("page")] { (other) }
+                @if pages > 1 {
+                    @for other in 1..=pages { a href=(to(other)) aria-current=[(other == number).then_some("page")] { (other) } }
                 }
                 @if let Some(next) = next { a.button.quiet rel="next" href=(next) { "Next page" } }
             }

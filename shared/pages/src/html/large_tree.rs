@@ -38,7 +38,10 @@ impl Entry<'_> {
         if let (Some(path), SubschemaRole::Definition) = (&self.row.path, self.row.declaration.facts.role) {
             return path.replace(".definitions.", ".").replace(".$defs.", ".").trim_start_matches("$.").to_owned();
         }
-        name.rsplit_once('.').filter(|_| name.starts_with(char::is_lowercase)).map_or(name, |(_, own)| own).to_owned()
+        match name.rsplit_once('.') {
+            Some((namespace, own)) if namespace.starts_with(char::is_lowercase) => own.to_owned(),
+            _ => name.to_owned(),
+        }
     }
 }
 

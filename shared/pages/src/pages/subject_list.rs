@@ -53,7 +53,7 @@ struct Row<'a> {
 pub(super) async fn of(page: &Page<'_>, hits: &Listed<Hit>, first: &Address) -> Result<Markup, PageError> {
     let cursor = page.fields.given("cursor");
     let is_whole = cursor.is_none() && hits.next.is_none();
-    let column = page.fields.text("sort").parse().ok().filter(|_| is_whole);
+    let column = if is_whole { page.fields.text("sort").parse().ok() } else { None };
     let order = column.map(|column| Order { column, is_descending: page.fields.flag("descending") });
     let pages = hits.items.len().div_ceil(ROWS).max(1);
     let number = page.fields.number("page")?.unwrap_or(1).clamp(1, pages);
