@@ -168,6 +168,8 @@ def test_all_advice_can_be_followed(online, request, tmp_path, ending, origin):
     if origin == "real":
         texts = [file.read_text() for file in sorted((request.getfixturevalue("shared") / "real").glob(REAL[ending]))]
         texts = [text for text in texts if len(text) < 20_000 and not re.search(r'\nimport |"\$ref": *"[^#]', text)]
+        # One Avro file has comments, which Python cannot read.
+        texts = [text for text in texts if ending != "avsc" or "\n//" not in text]
     registry, dice, counts = Registry(online.url), random.Random(ending + origin), collections.Counter()
     for number, level in enumerate(LEVELS * ROUNDS):
         subject = f"s{number}"
