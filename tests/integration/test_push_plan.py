@@ -55,6 +55,16 @@ def test_the_dry_run_foresees_the_push(online, tmp_path, seed):
         accepted = entries(text) if "{file" in text and not accepted else ""
 
 
+@pytest.mark.parametrize("setting", [
+    'metadata.properties.owner = "a"',
+    'rules.domainRules = [{name = "r", kind = "CONDITION", mode = "WRITE", type = "CEL", expr = "true"}]',
+], ids=["metadata", "rules"])
+def test_what_a_version_inherits_does_not_make_its_file_older(online, tmp_path, setting):
+    for settings, changes in [("", 1), (setting, 1), ("", 0)]:
+        write(tmp_path, {"a.avsc": record("A", a="int"), TOML: settings})
+        assert f"changes: {changes}," in said(online("push"))
+
+
 def test_a_content_rule_is_found_although_the_imports_are_new(online, tmp_path):
     write(tmp_path, SHOP)
     said(online("rules", "add", "forbidden", "--type", "Regex", "--config", '{"pattern": "buyer"}'))

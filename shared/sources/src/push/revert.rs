@@ -3,6 +3,7 @@
 use super::{Action, Push, Step};
 use crate::registered;
 use crate::review::{Finding, SchemaReport, Verdict};
+use crate::settings::Settings;
 use registrar_client::{Error, Transport, calls};
 use registrar_text::date_time;
 use serde_json::{Value, json};
@@ -11,11 +12,13 @@ use serde_json::{Value, json};
 pub(super) const NEXT_VERSION: i32 = -1;
 const VERSION_PROPERTY: &str = "confluent:version";
 
-fn contract(version: &Value) -> Value {
-    let metadata = &version["metadata"];
+/// The metadata and rules of a version, as far as the project sets them. A new version inherits the others, so no push can remove them.
+fn contract(version: &Value, settings: &Settings) -> Value {
+    let metadata = if settings.metadata.is_some() { &version["metadata"] } else { &Value::Null };
+    let rules = if settings.rules.is_some() { &version["ruleSet"] } else { &Value::Null };
     let mut properties = metadata["properties"].as_object().cloned().unwrap_or_default();
     properties.remove(VERSION_PROPERTY);
-    json!([version["ruleSet"], metadata["tags"], properties])
+    json!([rules, metadata["tags"], properties])
 }
 
 impl Push<'_> {
@@ -34,7 +37,8 @@ impl Push<'_> {
             let read =
                 async |number: u32| self.client.typed().call(calls::version(&step.subject, number).whole()).await;
             let (old, new) = (read(version).await?.json, read(latest).await?.json);
-            let has_same_contract = contract(&old) == contract(&new);
+            let settings = &self.graph.units[step.unit].settings;
+            let has_same_contract = contract(&old, settings) == contract(&new, settings);
             if has_same_contract && old["schema"] == new["schema"] && old["references"] == new["references"] {
                 (version, id) = self.restored(step).await?;
             } else if !has_same_contract || !self.stands_for_file(step, latest).await? {
