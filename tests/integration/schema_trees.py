@@ -1,5 +1,6 @@
 """Trees of schema files and git repositories, for the tests of push, check and pull."""
 import json
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -20,6 +21,11 @@ message Order {
 
 def record(name: str, **fields: object) -> dict[str, object]:
     return {"type": "record", "name": name, "fields": [{"name": key, "type": kind} for key, kind in fields.items()]}
+
+
+def without_comments(avro: str) -> str:
+    """Avro allows comments, and one of the real files has some. Python cannot read them."""
+    return re.sub(r'("(?:[^"\\]|\\.)*")|//.*', r"\1", avro)
 
 
 def closed(**properties: object) -> dict[str, object]:

@@ -18,7 +18,7 @@ from grpc_tools import protoc
 
 from advice_following import follow, paste
 from exporting import Registry
-from schema_trees import closed, record, said, write
+from schema_trees import closed, record, said, without_comments, write
 
 ROUNDS = 20 if os.environ.get("REGISTRAR_LONG") == "1" else 1
 LEVELS = ["NONE", *(name + end for name in ("BACKWARD", "FORWARD", "FULL") for end in ("", "_TRANSITIVE"))]
@@ -168,8 +168,7 @@ def test_all_advice_can_be_followed(online, request, tmp_path, ending, origin):
     if origin == "real":
         texts = [file.read_text() for file in sorted((request.getfixturevalue("shared") / "real").glob(REAL[ending]))]
         texts = [text for text in texts if len(text) < 20_000 and not re.search(r'\nimport |"\$ref": *"[^#]', text)]
-        # One Avro file has comments, which Python cannot read.
-        texts = [text for text in texts if ending != "avsc" or "\n//" not in text]
+        texts = [without_comments(text) if ending == "avsc" else text for text in texts]
     registry, dice, counts = Registry(online.url), random.Random(ending + origin), collections.Counter()
     for number, level in enumerate(LEVELS * ROUNDS):
         subject = f"s{number}"

@@ -14,7 +14,7 @@ from google.protobuf import descriptor_pb2, descriptor_pool, json_format, messag
 from google.protobuf.message import DecodeError
 
 from exporting import Registry
-from schema_trees import said, write
+from schema_trees import said, without_comments, write
 from serve.process import binary
 
 LONG = os.environ.get("REGISTRAR_LONG") == "1"
@@ -221,7 +221,7 @@ def with_line(schema, name):
 
 def edit_avro(text, how, dice):
     """Each edit returns the new text, and the name and line that the finding must have; or `None` if the file has no such place."""
-    schema = json.loads(text)
+    schema = json.loads(without_comments(text))
     owner = dice.choice([one for one in objects(schema) if one.get("type") == "record"])
     chosen = dice.choice(owner["fields"])
     name = chosen["name"] if how == "retype" else "fresh"
