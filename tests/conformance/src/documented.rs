@@ -10,11 +10,12 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-/// Members that only background work fills, of which the service alone has none. `tests/integration` shows them.
-const OF_BACKGROUND_WORK: [&str; 7] = [
+/// Members that only a whole server fills, mostly by its background work. `tests/integration` shows them.
+const OF_A_SERVER: [&str; 8] = [
     "DeadLetter.",
     "ExporterStatus.lag",
     "ExporterStatus.trace",
+    "Refusals.alone",
     "SchemaUser.",
     "SubjectUsage.since",
     "VersionUsage.lastDay",
@@ -133,8 +134,7 @@ impl Document {
             }
         }
         let missing = Schemas::new(&self.json).answered().difference(&self.members).cloned().collect::<Vec<_>>();
-        unshown
-            .extend(missing.into_iter().filter(|name| !OF_BACKGROUND_WORK.iter().any(|start| name.starts_with(start))));
+        unshown.extend(missing.into_iter().filter(|name| !OF_A_SERVER.iter().any(|start| name.starts_with(start))));
         unshown.iter().map(|what| format!("no case shows {what}")).collect()
     }
 }

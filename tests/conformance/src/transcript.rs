@@ -84,7 +84,7 @@ impl TranscriptLine {
 pub(crate) fn without_times(text: &str) -> String {
     let times = ["ts", "asOf", "createTs", "updateTs", "time", "created", "expires", "since"];
     let timeless = times.into_iter().fold(without_key_uses(text), |text, name| masked_time(&text, name));
-    let timeless = masked(&without_background(&timeless), "\"time\":\"", |rest| {
+    let timeless = masked(&without_server_state(&timeless), "\"time\":\"", |rest| {
         (&rest[rest.find('"').unwrap_or(rest.len())..], "1970-01-01T00:00:00Z")
     });
     // The cursor of the feed is its position and a random mark.
@@ -101,9 +101,10 @@ pub(crate) fn without_times(text: &str) -> String {
     })
 }
 
-/// Leaves out what only a process with background work knows: how far an exporter has come, and since when fetches are recorded.
-fn without_background(text: &str) -> String {
+/// Leaves out what only a whole server knows: how far an exporter has come, since when fetches are recorded, and whether it is alone.
+fn without_server_state(text: &str) -> String {
     let text = text.replace(",\"since\":0,\"versions\"", ",\"versions\"");
+    let text = text.replace(",\"alone\":true,\"refusals\"", ",\"refusals\"");
     let Some((state, rest)) = text.split_once("\"PAUSED\",\"offset\"") else { return text };
     let end = rest.find(",\"warning\":").map_or("}", |at| &rest[at..]);
     format!("{state}\"PAUSED\",\"offset\":0,\"ts\":0{end}")
