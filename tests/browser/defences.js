@@ -41,6 +41,7 @@ async function a_revoked_key_ends_its_session({ person, admin, ann }) {
   await person.signIn(leaver.key)
   await person.open('version?subject=money')
   await admin.call('DELETE', `/x/keys/${leaver.keyId}`)
+  await person.unfold('More')
   await person.submit('Deprecate', 403)
   await person.sees('Your session has ended.')
   assert.equal(await stateOf(ann), 'ENABLED')

@@ -33,6 +33,7 @@ async function a_group_gives_a_role_and_the_change_names_the_person(person, { ad
   assert.deepEqual(['code_challenge_method', 'redirect_uri'].map(name => sent.get(name)), ['S256', `${person.site.ui}/callback`])
   await person.submit('olga')
   assert.deepEqual([person.address, await person.text('.principal')], [ASKED, 'jwt:corp:olga'])
+  await person.unfold('More')
   await person.submit('Deprecate')
   const [event] = await admin.get('/x/audit?subject=notes&newestFirst=true')
   assert.equal(event.principal, 'jwt:corp:olga')
@@ -45,7 +46,8 @@ async function another_group_only_reads(person) {
   await begin(person)
   await person.submit('vic')
   await person.sees('Schema id')
-  assert.deepEqual(await person.texts('main .actions :is(a, button)'), ['Download'])
+  await person.unfold('More')
+  assert.deepEqual(await person.texts('main .actions :is(a, button):visible'), ['Check a schema', 'Download'])
 }
 
 async function a_person_without_a_group_reads_nothing(person) {
