@@ -70,9 +70,12 @@ pub(crate) fn diffs(schema_type: SchemaType, old: &str, new: &str) -> (String, S
     if diff.lines().all(|line| line.len() <= MAX_LINE_CHARS) {
         return (diff.clone(), diff);
     }
-    let broken =
-        |text: &str| if schema_type == SchemaType::Protobuf { text.replace(';', ";\n") } else { indented(text) };
-    (diff, hunks(&broken(old), &broken(new), 2))
+    (diff, hunks(&with_line_breaks(schema_type, old), &with_line_breaks(schema_type, new), 2))
+}
+
+/// Returns a schema with each member or statement on a line of its own.
+pub fn with_line_breaks(schema_type: SchemaType, text: &str) -> String {
+    if schema_type == SchemaType::Protobuf { text.replace(';', ";\n") } else { indented(text) }
 }
 
 impl Fix {

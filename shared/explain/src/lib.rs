@@ -21,7 +21,7 @@ mod trial;
 pub use advice::{Advice, Advised, REGISTRY_FLAGS, SOURCE_FLAGS, for_caller};
 pub use declarations::Declarations;
 pub use explanation::{Example, ExampleSearch, Explained, Explainer, Explanation, Version};
-pub use fix::{Fix, Objection};
+pub use fix::{Fix, Objection, with_line_breaks};
 pub use order::{Safety, UpgradeOrder};
 pub use question::{Question, SettingPlace, Situation};
 pub use registry::Registry;

@@ -13,10 +13,10 @@ use registrar_api::SchemaReference;
 use registrar_client::calls;
 use registrar_explain::{
     Advice, Advised, Explanation, Fix, Objection, Rename, SettingPlace, Situation, Version, affected, for_caller,
+    with_line_breaks,
 };
 use registrar_formats::Budget;
-use registrar_formats::json_text::indented;
-use registrar_model::{Level, SchemaType, Subject};
+use registrar_model::{Level, Subject};
 use serde_json::json;
 
 /// A fix is proven against all versions that the level regards. They are held at once, so it takes no more steps to read them.
@@ -58,11 +58,8 @@ pub(super) async fn changes(
 
 fn suggested(page: &Page<'_>, content: &Content, fix: &Fix) -> Markup {
     // A serializer sends its schema on one line, in which nobody would find the edit.
-    let in_lines = |text: &str| match content.schema_type {
-        _ if content.schema.trim().contains('\n') => text.to_owned(),
-        SchemaType::Protobuf => text.replace(';', ";\n"),
-        _ => indented(text),
-    };
+    let has_lines = content.schema.trim().contains('\n');
+    let in_lines = |text: &str| if has_lines { text.to_owned() } else { with_line_breaks(content.schema_type, text) };
     html! {
         h2 { "Suggested fix" }
         @match &fix.objection {
