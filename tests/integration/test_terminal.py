@@ -102,7 +102,7 @@ def test_referrers_are_a_table_and_errors_are_in_words(person, online):
     for name in ("a", "b"):
         registry.register(name, record(name, price="Money"), references=[reference("Money", "money")])
     assert [line.split() for line in person("referrers", "money")] == [["SUBJECT", "VERSION", "ID"], ["a", "1", "2"], ["b", "1", "3"]]
-    assert "nothing refers to a@latest" in person("referrers", "a")[0]
+    assert "nothing that you may read refers to a@latest" in person("referrers", "a")[0]
     assert online("referrers", "money").stdout == "2\n3\n"
     assert person("delete", "money", status=1)[-1] == "registrar: One or more references exist to version 1 of money (HTTP 422)"
     assert "the registry returned 422" in said(online("delete", "money"), 1)

@@ -38,7 +38,8 @@ impl Referrers {
         let call = calls::referenced_by(&subject, version).flag("deleted", self.deleted);
         let ids = subject.or_suggest(&client, client.list(call).await).await?;
         if self.server.output.is_for_person() && ids.is_empty() {
-            let text = format!("nothing refers to {subject}@{version}; --version names another version");
+            let text =
+                format!("nothing that you may read refers to {subject}@{version}; --version names another version");
             return self.server.output.show(&json!(ids), &text);
         }
         if self.server.output.is_for_person() {
