@@ -21,7 +21,7 @@ use registrar_identity::Issuers;
 use registrar_registry::Registry;
 use registrar_settings::{declared, unknown_variables};
 use registrar_store::table::{Observed, counted};
-use registrar_store::{Keyring, Layout, Runtime, Store, StoreError};
+use registrar_store::{Concurrency, Keyring, Layout, Runtime, Store, StoreError};
 use serde_json::Value;
 use std::fmt;
 use std::future::ready;
@@ -122,7 +122,8 @@ pub(crate) async fn init(
     let name = connection.table.clone();
     let table =
         Observed { table: Arc::new(DynamoDb::connect(connection, &Runtime::system())), observer: missing.clone() };
-    let store = Store::new(counted(Arc::new(table)), Runtime::system()).with_outage_watch(&name);
+    let store =
+        Store::new(counted(Arc::new(table)), Runtime::system()).with_outage_watch(&name, Concurrency::OneRequest);
     let writes = access == Access::All && !settings.http.replica;
     let keys = both_waits(end, data_keys(&store, &lookup), store.check_layout(writes)).await?;
     if let Some(listed) = listed_keys(&keys, &lookup)? {

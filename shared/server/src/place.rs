@@ -6,7 +6,7 @@ use registrar_embedded::{Cached, Folder, ItemCache, Marker, Memory};
 use registrar_http::ServerSettings;
 use registrar_settings::{Declared, Origin, Values, declared};
 use registrar_store::table::{Table, counted};
-use registrar_store::{Keyring, Runtime, Store, StoreError};
+use registrar_store::{Concurrency, Keyring, Runtime, Store, StoreError};
 use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -114,8 +114,11 @@ impl DataPlace {
             return Ok(opened);
         }
         let opened = self.open(cache_bytes, settings.http.replica).await?.with_keys(keys);
-        let store =
-            if let Self::Table { name, .. } = self { opened.store.with_outage_watch(name) } else { opened.store };
+        let store = if let Self::Table { name, .. } = self {
+            opened.store.with_outage_watch(name, Concurrency::ManyRequests)
+        } else {
+            opened.store
+        };
         if let Self::Folder(folder) = self
             && !opened.is_read_only
         {

@@ -68,7 +68,7 @@ pub use keyring::{DataKey, KeyError, Keyring};
 pub use layout::ids::StoredIds;
 pub use layout::{LAYOUT, Layout};
 pub use lineage::{Lineage, Stranger};
-pub use outage::Basis;
+pub use outage::{Basis, Concurrency};
 pub use protocol::deadline::{Deadline, TimeLimit};
 pub use protocol::guards::{PlanName, ProtocolGuard, ProtocolStep};
 pub use protocol::key::{COPIES, Key, Scope};

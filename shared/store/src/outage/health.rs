@@ -1,6 +1,6 @@
 //! Whether the table is down: it is if no call succeeds, not even reads of several other partitions.
 
-use super::lock;
+use super::{Concurrency, lock};
 use crate::table::{Consistency, Fault, Found, Table};
 use crate::{COPIES, Key, Runtime, Scope, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
@@ -17,8 +17,13 @@ const SUSPICIOUS_FAILURES: u32 = 3;
 pub(super) const MOST_FAILURES: u32 = 10;
 /// Many calls can fail together on one hot partition, so their number alone decides nothing.
 const FEWEST_PROBES: u32 = 4;
-/// Together with the silence before it, this stays under 3 seconds.
-const DIAGNOSIS: Duration = Duration::from_millis(1_700);
+const STEPS: u32 = MOST_FAILURES - SUSPICIOUS_FAILURES;
+/// The time between the probes of a diagnosis. Together with the silence before them, the usual steps stay under 3 seconds.
+const STEP: Duration = Duration::from_millis(242);
+/// An overloaded table throttles about every second probe, and a fleet makes thousands of diagnoses, so seven probes would misjudge it.
+const OVERLOAD_STEPS: u32 = 25;
+/// For how long a table counts as overloaded after it has throttled a call and answered the next.
+const OVERLOAD_MEMORY: Duration = Duration::from_secs(10);
 /// A table that needs longer for a read would be found down again.
 const BACKGROUND_PATIENCE: Duration = Duration::from_millis(2_500);
 /// A request probes if nothing else has for this long. That is so in a function, which is frozen between requests.
@@ -31,6 +36,7 @@ const FULL_PATIENCE: Duration = Duration::from_secs(1);
 #[derive(Debug)]
 pub(super) struct Health {
     name: String,
+    concurrency: Concurrency,
     table: Arc<dyn Table>,
     runtime: Runtime,
     state: Mutex<State>,
@@ -43,6 +49,10 @@ struct State {
     /// The failures since the last answer, and why the last one failed.
     failures: u32,
     cause: Option<String>,
+    /// How many of these failures were throttling.
+    throttled: u32,
+    /// When an answer last followed throttling that was no outage, in milliseconds.
+    overloaded: Option<u64>,
     diagnosis: Option<Shared<BoxFuture<'static, ()>>>,
     /// The last probe that a request has begun during the outage.
     probe: Option<Shared<BoxFuture<'static, ()>>>,
@@ -60,8 +70,8 @@ struct Outage {
 }
 
 impl Health {
-    pub(super) fn new(name: &str, table: Arc<dyn Table>, runtime: Runtime) -> Self {
-        Self { name: name.to_owned(), table, runtime, state: Mutex::default() }
+    pub(super) fn new(name: &str, concurrency: Concurrency, table: Arc<dyn Table>, runtime: Runtime) -> Self {
+        Self { name: name.to_owned(), concurrency, table, runtime, state: Mutex::default() }
     }
 
     pub(super) fn answers(&self) -> u64 {
@@ -82,11 +92,14 @@ impl Health {
         let mut state = lock(&self.state);
         if let Some(Fault::Busy(why) | Fault::Lost(why)) = fault {
             state.failures = state.failures.saturating_add(1);
+            state.throttled = state.throttled.saturating_add(matches!(fault, Some(Fault::Busy(_))).into());
             state.cause = Some(why.clone());
             return false;
         }
         let answers = state.answers + 1;
-        let before = std::mem::replace(&mut *state, State { answers, ..State::default() });
+        let shows_overload = state.throttled > 0 && state.outage.is_none();
+        let overloaded = if shows_overload { Some(self.runtime.now_millis()) } else { state.overloaded };
+        let before = std::mem::replace(&mut *state, State { answers, overloaded, ..State::default() });
         drop(state);
         if let Some(outage) = before.outage {
             tracing::warn!(
@@ -126,14 +139,17 @@ impl Health {
     }
 
     async fn run_diagnosis(self: Arc<Self>, answers: u64) {
-        let steps = MOST_FAILURES - SUSPICIOUS_FAILURES;
         let first_copy = self.any_copy();
         let mut probes = Vec::new();
-        for (step, copy) in (0..steps).zip(first_copy..) {
-            if step < FEWEST_PROBES || lock(&self.state).failures < MOST_FAILURES {
+        for (step, copy) in (0..OVERLOAD_STEPS).zip(first_copy..) {
+            let is_patient = self.may_be_overloaded(step);
+            if step >= STEPS && !is_patient {
+                break;
+            }
+            if is_patient || step < FEWEST_PROBES || lock(&self.state).failures < MOST_FAILURES {
                 probes.push(self.answer_to_probe(copy % COPIES).boxed());
             }
-            select(select_all(&mut probes), pin!(self.runtime.sleep.sleep(DIAGNOSIS / steps))).await;
+            select(select_all(&mut probes), pin!(self.runtime.sleep.sleep(STEP))).await;
             if self.answers() != answers {
                 return;
             }
@@ -150,6 +166,13 @@ impl Health {
                 "an outage of the table has begun; requests that need it get 503"
             );
         }
+    }
+
+    /// Whether the table keeps throttling the probes, and may well be answering other processes.
+    fn may_be_overloaded(&self, probes: u32) -> bool {
+        let state = lock(&self.state);
+        let was_overloaded = state.overloaded.is_some_and(|at| self.age_of(at) < OVERLOAD_MEMORY);
+        state.throttled > probes && (was_overloaded || self.concurrency == Concurrency::OneRequest)
     }
 
     pub(super) async fn probe_in_background(&self) {

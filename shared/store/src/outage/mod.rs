@@ -16,6 +16,15 @@ use marks::Marks;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+/// How many requests a process serves at a time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Concurrency {
+    /// An instance of a function. It does not see that the calls of other requests succeed, so it is slow to take throttling for an outage.
+    OneRequest,
+    /// A server.
+    ManyRequests,
+}
+
 /// What a process that serves requests knows about a table behind a network.
 #[derive(Debug)]
 pub(crate) struct OutageWatch {
@@ -27,8 +36,8 @@ impl Store {
     /// The same table for a process that serves requests, which fail fast while the table of this name is down. A command has no
     /// client that waits, so it tries until its deadline instead.
     #[must_use]
-    pub fn with_outage_watch(mut self, name: &str) -> Self {
-        let health = Arc::new(Health::new(name, Arc::clone(&self.shared.table), self.runtime().clone()));
+    pub fn with_outage_watch(mut self, name: &str, concurrency: Concurrency) -> Self {
+        let health = Arc::new(Health::new(name, concurrency, Arc::clone(&self.shared.table), self.runtime().clone()));
         Arc::make_mut(&mut self.shared).outage_watch = Some(Arc::new(OutageWatch { health, marks: Marks::default() }));
         self
     }
@@ -46,6 +55,13 @@ impl Store {
     /// Whether the table is known to be down. The log has said so, and need not repeat it for each failure.
     pub fn is_down(&self) -> bool {
         self.down_for().is_some()
+    }
+
+    /// A table that returns some items of a batch is not down, although the call has to be repeated.
+    pub(crate) fn note_partial_answer(&self) {
+        if let Some(watch) = &self.shared.outage_watch {
+            watch.health.note(None);
+        }
     }
 
     /// Probes a table that is down or in doubt. A process that runs between requests starts this every second, so that no request has to.

@@ -80,6 +80,8 @@ impl Store {
         consistency: Consistency,
         found: &mut Vec<Found>,
     ) -> Result<(), Fault> {
+        let count_read = |found: &[Found]| found.iter().filter(|found| **found != Found::Unread).count();
+        let read_before = count_read(found);
         if found.is_empty() {
             *found = self.shared.table.read(addresses, consistency).await?;
         } else {
@@ -88,7 +90,13 @@ impl Store {
             let more = self.shared.table.read(&rest, consistency).await?;
             places.into_iter().zip(more).for_each(|(place, found)| *place = found);
         }
-        if found.contains(&Found::Unread) { Err(Fault::Busy("keys left unprocessed".to_owned())) } else { Ok(()) }
+        if !found.contains(&Found::Unread) {
+            return Ok(());
+        }
+        if count_read(found) > read_before {
+            self.note_partial_answer();
+        }
+        Err(Fault::Busy("keys left unprocessed".to_owned()))
     }
 
     pub(crate) async fn get(&self, key: &Key) -> Result<Option<Item>, StoreError> {

@@ -12,7 +12,7 @@ use registrar_http::{AccessMode, HttpOptions, HttpService, ResponseCacheOptions,
 use registrar_model::Subject;
 use registrar_settings::Values;
 use registrar_settings::declared::REGISTRAR_RESPONSE_CACHE_BYTES;
-use registrar_store::{StoreError, TimeLimit};
+use registrar_store::{Concurrency, StoreError, TimeLimit};
 use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
@@ -172,7 +172,8 @@ impl Deployment {
     async fn start(&self, writes: bool) -> HttpService {
         self.instances.lock().unwrap().started += 1;
         sleep(COLD_START).await;
-        let registry = self.crowd.process().registry.with_store(|store| store.with_outage_watch("crowd"));
+        let registry =
+            self.crowd.process().registry.with_store(|store| store.with_outage_watch("crowd", Concurrency::OneRequest));
         registry.store().check_layout(writes).await.unwrap();
         let mut options = HttpOptions {
             access: if writes { registrar_http::Access::All } else { registrar_http::Access::ReadsOnly },

@@ -12,8 +12,8 @@ use registrar_embedded::Memory;
 use registrar_harness::TestKey;
 use registrar_http::{AccessMode, HttpOptions, HttpService, ResponseCacheOptions, service};
 use registrar_registry::{Registry, Settings};
-use registrar_store::Store;
 use registrar_store::table::{Call, Fault, Observed, Observer, Operation, Table};
+use registrar_store::{Concurrency, Store};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -33,6 +33,7 @@ enum Failing {
     Hangs,
     Throttles,
     ThrottlesOnly(Operation),
+    ThrottlesFirst(usize),
     LosesOnly(Operation),
 }
 
@@ -54,13 +55,16 @@ impl Observer for Network {
     fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
         Box::pin(async move {
             self.0.lock().unwrap().1 += 1;
+            let number = self.calls();
             sleep(ROUND_TRIP).await;
             let failing = self.0.lock().unwrap().0;
             if failing == Failing::Hangs {
                 // The time limit of the SDK.
                 sleep(5 * SECOND).await;
                 Err(Fault::Lost("timed out".to_owned()))
-            } else if [Failing::Throttles, Failing::ThrottlesOnly(operation)].contains(&failing) {
+            } else if [Failing::Throttles, Failing::ThrottlesOnly(operation)].contains(&failing)
+                || matches!(failing, Failing::ThrottlesFirst(calls) if number <= calls)
+            {
                 Err(Fault::Busy("throttled".to_owned()))
             } else if [Failing::Errors, Failing::LosesOnly(operation)].contains(&failing) {
                 call.await.and(Err(Fault::Lost("500".to_owned())))
@@ -101,8 +105,12 @@ impl Scene {
 
     /// A process that does nothing between requests.
     async fn function(&self, options: HttpOptions) -> HttpService {
+        self.process(options, Concurrency::OneRequest).await
+    }
+
+    async fn process(&self, options: HttpOptions, concurrency: Concurrency) -> HttpService {
         let store = Store::new(Arc::clone(&self.table), self.other.registry().store().runtime().clone())
-            .with_outage_watch("schemas");
+            .with_outage_watch("schemas", concurrency);
         store.check_layout(false).await.unwrap();
         let process = service(Registry::new(store, Settings::default()), options);
         process.prepare().await;
@@ -111,7 +119,7 @@ impl Scene {
 
     /// A process that probes by itself, as `serve` does.
     async fn server(&self, options: HttpOptions) -> HttpService {
-        let process = self.function(options).await;
+        let process = self.process(options, Concurrency::ManyRequests).await;
         let store = process.registry().store().clone();
         tokio::spawn(async move {
             loop {

@@ -103,6 +103,34 @@ async fn the_table_is_not_down_while_other_calls_succeed() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_overloaded_table_only_costs_time() {
+    let scene = with_version().await;
+    let (function, server) = (scene.function(options()).await, scene.server(options()).await);
+    for (process, calls) in [(&function, 24), (&server, 2), (&server, 24)] {
+        scene.network.set(Failing::ThrottlesFirst(calls));
+        assert!(!is_stale(&must(process, CLIENT, FIRST).await));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_throttling_after_an_overload_or_in_a_function_delays_the_verdict() {
+    for failing in OUTAGES {
+        for (is_function, pause, is_patient) in [(true, 20, true), (false, 0, true), (false, 20, false)] {
+            let scene = with_version().await;
+            let process = if is_function { scene.function(options()).await } else { scene.server(options()).await };
+            scene.network.set(Failing::ThrottlesFirst(2));
+            must(&process, CLIENT, BY_ID).await;
+            sleep(pause * SECOND).await;
+            scene.network.set(failing);
+            let began = Instant::now();
+            assert!(is_stale(&ask(&process, CLIENT, BY_ID).await));
+            let seconds = if is_patient && failing == Failing::Throttles { 6..7 } else { 0..3 };
+            assert!(seconds.contains(&began.elapsed().as_secs()), "{failing:?}: {:?}", began.elapsed());
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn what_the_process_has_written_or_read_of_a_change_is_not_served() {
     let revoke = format!("DELETE /x/keys/{}", CLIENT.id);
     let purge = ["DELETE /subjects/s", "DELETE /subjects/s?permanent=true"];
