@@ -8,8 +8,11 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 
+import tools
+from environment import commit
 from places import PROGRAMS, ROOT, TARGET
 
 # The integration tests of these packages have stages of their own. All other tests belong to the stage `unit`.
@@ -57,8 +60,10 @@ def install() -> int:
     """Replaces the program under test by the one that a user installs: from Git, unless the tree has changes that Git lacks."""
     has_changes = bool(subprocess.check_output(["git", "status", "--porcelain"], cwd=ROOT))
     source = ["--path", "cli"] if has_changes else ["--git", ROOT.as_uri(), "registrar"]
-    folders = ["--root", str(TARGET / "installed"), "--target-dir", str(TARGET / "install")]
-    status = subprocess.call(["cargo", "install", "--locked", "--force", *source, *folders], cwd=ROOT)
+    target = ["--target-dir", str(TARGET / "install")]
+    # Cargo assumes that the files of its Git checkouts never change, so it would link crates that were built from another commit.
+    tools.once(TARGET / "install/source", f"{commit()} {source}", partial(tools.run, "cargo", "clean", "--release", "--workspace", *target))
+    status = subprocess.call(["cargo", "install", "--locked", "--force", *source, "--root", str(TARGET / "installed"), *target], cwd=ROOT)
     if status == 0:
         copy_program(TARGET / "installed/bin/registrar")
     return status

@@ -47,6 +47,7 @@ def once(folder: Path, version: str, install: Callable[[], None]) -> None:
         if folder.exists():
             shutil.rmtree(folder)
         install()
+        folder.mkdir(parents=True, exist_ok=True)
         stamp.write_text(wanted + "\n")
 
 
