@@ -79,6 +79,8 @@ def compilations() -> list[Stage]:
             "--parameter-overrides Architecture=x86_64"]),
         # Lints are warnings in the workspace, so that a build never stops on one.
         Stage("clippy", [f"{RUST} cargo clippy --lib --bins --tests --examples -- -D warnings"], compiles=True, quick=True),
+        # As in the README, without the flags that select a package or a program.
+        Stage("cargo-run", long=[f"CARGO_TARGET_DIR={target('run')} cargo run -- serve --help | grep 'registrar serve'"], compiles=True),
         Stage("cargo-install", long=[f"{RUST} install"], needs=["programs"], compiles=True),
         # As a user builds it: optimized for size, with zig as the C compiler. It shares nothing with the other builds.
         Stage("arm64", compiles=True, tools=["arm64"], needs=PROGRAM, long=[

@@ -18,6 +18,7 @@ from schedule import next_stage, run_all
 from stage import Size, Stage, part_of, plan
 from stages import STAGES
 
+MEMBERS = tomllib.loads((ROOT / "Cargo.toml").read_text())["workspace"]["members"]
 TABLE = [
     Stage("build", ["build"], compiles=True),
     Stage("lint", ["lint"], quick=True),
@@ -128,7 +129,13 @@ def test_ci_has_each_stage_that_is_not_only_long():
     assert in_ci == {stage.name for stage in STAGES if stage.steps or stage.sample}
 
 
-@pytest.mark.parametrize("member", tomllib.loads((ROOT / "Cargo.toml").read_text())["workspace"]["members"])
+def test_cargo_run_at_the_root_has_one_default_program():
+    # With a second default in any member, Cargo refuses the README's first command.
+    packages = [tomllib.loads((ROOT / member / "Cargo.toml").read_text())["package"] for member in MEMBERS]
+    assert [package["default-run"] for package in packages if "default-run" in package] == ["registrar"]
+
+
+@pytest.mark.parametrize("member", MEMBERS)
 def test_cargo_runs_each_test_and_links_no_empty_program(member):
     folder = ROOT / member
     manifest = tomllib.loads((folder / "Cargo.toml").read_text())
