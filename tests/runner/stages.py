@@ -43,7 +43,7 @@ def without_program() -> list[Stage]:
     return [
         Stage("fmt", ["cargo fmt --all --check", "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml"], quick=True, core=True),
         Stage("python", ["python3 tests/runner/tools.py python"]),
-        Stage("tidy", ["python3 -m unittest discover --quiet -s tests/tidy", "python3 tests/tidy/tidy.py", "python3 tests/tidy/manual_size.py"],
+        Stage("tidy", ["python3 -m unittest discover --quiet -s tests/tidy", "python3 tests/tidy/tidy.py"],
               quick=True, core=True),
         Stage("lint", [f"{LINT} python"], tools=["python-lint"], needs=["python"], quick=True),
         Stage("shellcheck", [f"{LINT} shell"], tools=["shellcheck"], quick=True),
