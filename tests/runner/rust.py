@@ -28,9 +28,8 @@ def cargo(command: str, *arguments: str) -> int:
 
 
 def words_of(command: str, *arguments: str) -> list[str]:
-    """cargo-lambda always names a target. With the same one, `sam build` compiles nothing again."""
-    host = subprocess.check_output(["rustc", "--print", "host-tuple"], text=True).strip()
-    return ["cargo", command, "--locked", "--workspace", "--target", host, *arguments]
+    """With `--target`, the build would share nothing with `cargo run` and `cargo test`."""
+    return ["cargo", command, "--locked", "--workspace", *arguments]
 
 
 def copy_program(path: Path) -> None:
