@@ -1,0 +1,27 @@
+"""ClickHouse's format AvroConfluent. CHDB_PYTHON names a Python with chdb, which is ClickHouse as a library."""
+import json
+import os
+import subprocess
+
+SALE = {"type": "record", "name": "Sale", "fields": [{"name": "n", "type": "long"}]}
+COLUMNS = ("8 n, toNullable('a') s, [1.5] a, map('k', 1) m, (1, 'x')::Tuple(a Int32, b String) t, today() d, now64() at, "
+           "generateUUIDv4() u, toDecimal64(1.25, 2) price, 'x'::Enum('x', 'y') e, toFixedString('ab', 2) f, toIPv6('::1') ip")
+
+
+def query(folder, sql):
+    command = [os.environ["CHDB_PYTHON"], "-c", "import chdb, sys; print(chdb.query(sys.argv[1]))", sql]
+    return subprocess.check_output(command, cwd=folder, text=True, timeout=120).strip()
+
+
+def settings(registry, role):
+    url = registry.url.replace("//", f"//{registry.keys[role]}@") if registry.keys else registry.url
+    return f"settings format_avro_schema_registry_url='{url}'"
+
+
+def test_clickhouse_reads_a_producers_record_and_writes_its_own(registry, tmp_path):
+    registry.client("developer")("POST", "/subjects/sales-value/versions", {"schema": json.dumps(SALE)})
+    (tmp_path / "sale.bin").write_bytes(bytes.fromhex("00000000010e"))
+    assert query(tmp_path, f"select n from file('sale.bin', AvroConfluent) {settings(registry, 'viewer')}") == "7"
+    query(tmp_path, f"insert into function file('rows.bin', AvroConfluent) {settings(registry, 'developer')}, "
+                    f"output_format_avro_confluent_subject='rows-value' select {COLUMNS}")
+    assert query(tmp_path, f"select n, price from file('rows.bin', AvroConfluent) {settings(registry, 'viewer')}") == "8,1.25"
