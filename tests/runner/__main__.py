@@ -1,4 +1,4 @@
-"""Installs what is needed, and runs the stages. docs/internals/testing.md says what each one shows.
+"""Installs what is needed, and runs the stages. tests/README.md is a map of the tests.
 
 Without arguments it needs only Rust, a C compiler and Python 3.11 or later. --rest and --long also need Node 20 or later with npm, Go, Java
 with Maven and micromamba. A stage that lacks a tool is left out. With CI=true the tool is installed, or the stage fails.
@@ -7,21 +7,21 @@ with Maven and micromamba. A stage that lacks a tool is left out. With CI=true t
   REGISTRAR_BIN            the program under test, if it is not the one that the run builds
   REGISTRAR_STAGE_SECONDS  the time limit of a stage that does not compile; 1800, 7200 in a long run, or none if stages are named
 
-Logs are in target/test-logs, where `progress` gets a line for each stage that has ended. The exit status is 1 if a stage failed.
+Logs are in target/test-logs, where `progress` repeats the start and the end of each stage. The exit status is 1 if a stage failed.
 """
 import argparse
 import os
 import re
 import signal
 import sys
-import textwrap
-import time
 from dataclasses import replace
 
 import environment
-from execute import Executor, Outcome, Verdict, lines_from
+from aliases import ALIASES
+from execute import Executor, Outcome, Verdict
 from places import LOGS, ROOT
 from record import Record, narrowing
+from report import Report
 from schedule import run_all
 from stage import Size, Stage, part_of, plan
 from stages import STAGES, test_programs
@@ -51,35 +51,13 @@ def arguments() -> argparse.Namespace:
     ):
         sizes.add_argument(flag, dest="size", action="store_const", const=size, default=Size.DEFAULT, help=text)
     given = parser.parse_intermixed_args()
+    given.stages = [ALIASES.get(name, name) for name in given.stages]
     names = [stage.name for stage in STAGES]
     if unknown := [name for name in given.stages if name not in names]:
         parser.error(f"no stage {unknown[0]}; there are: {' '.join(names)}")
     if given.part and (given.size is not Size.LONG or given.stages):
         parser.error("--part divides --long, and takes no names of stages")
     return given
-
-
-def row(name: str, outcome: Outcome) -> str:
-    return f"{name:<14} {outcome.verdict.value:<8} {outcome.seconds:5.0f} s {outcome.processor_seconds:5.0f} s"
-
-
-def report(outcomes: dict[str, Outcome], seconds: float, notes: list[str]) -> None:
-    logs = [LOGS / f"{name}.log" for name in outcomes]
-    proofs = [line.removeprefix("proof: ") for log in logs if log.exists() for line in lines_from(log) if line.startswith("proof: ")]
-    if proofs:
-        print("== proofs", *proofs, sep="\n", end="\n\n")
-    # A log of CI may be cut to its end, so failures stand here, too.
-    for name, outcome in outcomes.items():
-        if outcome.reason:
-            print(f"== {name}: {outcome.verdict.value} ({LOGS / name}.log)\n{outcome.reason}\n")
-    processor = sum(outcome.processor_seconds for outcome in outcomes.values())
-    print(f"== stages, with elapsed and processor time; in all {seconds:.0f} s and {processor:.0f} s")
-    print(*(row(name, outcome) for name, outcome in outcomes.items()), sep="\n")
-    for note in notes:
-        print(textwrap.fill(note, 120, break_on_hyphens=False, subsequent_indent="   "))
-    count = [outcome.verdict for outcome in outcomes.values()].count
-    skipped = f", {count(Verdict.LEFT_OUT)} skipped" if count(Verdict.LEFT_OUT) else ""
-    print(f"{count(Verdict.PASSED)} passed, {count(Verdict.FAILED)} failed{skipped}")
 
 
 def table(is_long: bool) -> list[Stage]:
@@ -96,10 +74,9 @@ def table(is_long: bool) -> list[Stage]:
 
 def left_out(size: Size) -> list[str]:
     """Says what a run of this size lacks, and how to run it."""
-    default, rest, long = ([stage.name for stage in plan(STAGES, each, [])] for each in (Size.DEFAULT, Size.REST, Size.LONG))
-    for_ci = "== not in this run; `tests/run --rest` has them: " + " ".join(name for name in rest if name not in default)
-    only_long = " ".join(name for name in long if name not in default + rest)
-    for_long = f"== not in this run; `tests/run --long` has them, and every sample at its full size: {only_long}"
+    default, rest, long = ({stage.name for stage in plan(STAGES, each, [])} for each in (Size.DEFAULT, Size.REST, Size.LONG))
+    for_ci = f"`tests/run --rest` runs {len(rest - default)} more stages, which need more tools."
+    for_long = f"`tests/run --long` adds {len(long - default - rest)} slow stages, and runs every sample at its full size. `--list` names them."
     return {Size.DEFAULT: [for_ci, for_long], Size.REST: [for_long]}.get(size, [])
 
 
@@ -108,11 +85,11 @@ def pending(record: Record, number: int = 1, parts: int = 1) -> list[str]:
     return [name for name in part_of([stage.name for stage in STAGES], number, parts) if name not in passed]
 
 
-def standing(record: Record) -> list[str]:
-    notes = [f"== this run is not recorded, because {name} is set" for name in narrowing(os.environ)[:1]]
+def long_run_status(record: Record) -> list[str]:
+    notes = [f"This run is not recorded, because {name} is set." for name in narrowing(os.environ)[:1]]
     if names := pending(record):
-        return [*notes, f"== {len(names)} stages of --long have not passed on tree {record.tree}: {' '.join(names)}"]
-    return [*notes, f"== all {len(STAGES)} stages of --long have passed on tree {record.tree}; to run them again, remove {record.folder}"]
+        return [*notes, f"{len(names)} stages of --long have not passed on tree {record.tree}: {' '.join(names)}"]
+    return [*notes, f"All {len(STAGES)} stages of --long have passed on tree {record.tree}; to run them again, remove {record.folder}"]
 
 
 def main() -> int:
@@ -130,25 +107,22 @@ def main() -> int:
     LOGS.mkdir(parents=True, exist_ok=True)
     for stage in stages:
         (LOGS / f"{stage.name}.log").unlink(missing_ok=True)
-    (LOGS / "progress").write_text("")
-    began = time.monotonic()
+    report = Report(LOGS)
 
     def run(stage: Stage) -> Outcome:
+        report.print_start(stage)
         outcome = executor.run(stage, environment.of_stage(env, stage.needs))
-        with (LOGS / "progress").open("a") as progress:
-            print(f"{row(stage.name, outcome)}, ended after {time.monotonic() - began:.0f} s", file=progress)
+        report.print_end(stage, outcome)
         if record and not narrowing(os.environ):
             record.note(stage.name, outcome.verdict is Verdict.PASSED)
-        if sys.stdout.isatty() or outcome.verdict is Verdict.FAILED:
-            print(row(stage.name, outcome), flush=True)
         return outcome
 
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda received, _: sys.exit(128 + received))
     # One more than there are processors, because many stages mostly wait.
     outcomes = run_all(stages, min((os.cpu_count() or 1) + 1, MOST_SLOTS), run, executor.stop)
-    notes = standing(record) if record else [] if given.stages else left_out(given.size)
-    report(outcomes, time.monotonic() - began, notes)
+    notes = long_run_status(record) if record else [] if given.stages else left_out(given.size)
+    report.print_summary(outcomes, notes)
     return int(any(outcome.verdict is Verdict.FAILED for outcome in outcomes.values()))
 
 

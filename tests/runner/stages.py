@@ -43,14 +43,14 @@ def without_program() -> list[Stage]:
     return [
         Stage("fmt", ["cargo fmt --all --check", "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml"], quick=True, core=True),
         Stage("python", ["python3 tests/runner/tools.py python"]),
-        Stage("tidy", ["python3 -m unittest discover --quiet -s tests/tidy", "python3 tests/tidy/tidy.py"],
+        Stage("repository-rules", ["python3 -m unittest discover --quiet -s tests/tidy", "python3 tests/tidy/tidy.py"],
               quick=True, core=True),
-        Stage("lint", [f"{LINT} python"], tools=["python-lint"], needs=["python"], quick=True),
+        Stage("python-lint", [f"{LINT} python"], tools=["python-lint"], needs=["python"], quick=True),
         Stage("shellcheck", [f"{LINT} shell"], tools=["shellcheck"], quick=True),
         Stage("eslint", [f"{LINT} javascript"], tools=["node-lint"], quick=True),
-        Stage("runner", [f"{PYTEST} tests/runner"], needs=["python"]),
+        Stage("test-runner", [f"{PYTEST} tests/runner"], needs=["python"]),
         Stage("licences", ["cargo-deny --locked --log-level warn check --hide-inclusion-graph licenses bans sources"], needs=["python"]),
-        Stage("template", ["cfn-lint template.yaml infra/*.yaml infra/local/template.yaml"], sample=["python tests/deploy/run.py --first-variant"], needs=["python"],
+        Stage("aws-templates", ["cfn-lint template.yaml infra/*.yaml infra/local/template.yaml"], sample=["python tests/deploy/run.py --first-variant"], needs=["python"],
               long=["python tests/deploy/run.py", *(f"sam validate --lint --region us-east-1 --template {name}" for name in TEMPLATES)], core=True),
         # A check that is skipped has its reason in the resource. A template that checkov cannot parse is a failure, too.
         Stage("checkov", long=[f"CKV_PARSE_ERROR_FAIL=true CKV_SKIP_PACKAGE_UPDATE_CHECK=true {venv('checkov', 'checkov')} --skip-download "
@@ -63,6 +63,8 @@ def without_program() -> list[Stage]:
         # The libraries for others, without the features that the rest of the workspace gives their dependencies.
         Stage("libraries", [f"cargo check {LIBRARIES}", f"RUSTDOCFLAGS='-D warnings' cargo doc --no-deps {LIBRARIES}",
                             f"cd tests && python3 -m released.surface library {target('doc')}"]),
+        Stage("semver", long=[f"PATH={target('semver-checks/bin')}:$PATH python3 tests/released/semver.py {target('semver')}"],
+              tools=["cargo-semver-checks"]),
         # What libFuzzer runs is not linked, which would take a C++ compiler.
         Stage("libfuzzer", [f"cargo metadata --locked --format-version 1 --manifest-path tests/fuzz/libfuzzer_{name}/Cargo.toml >/dev/null"
                             for name in ("formats", "server")],
@@ -71,16 +73,16 @@ def without_program() -> list[Stage]:
 
 
 def compilations() -> list[Stage]:
-    """`programs`, `sam` and the doctests share one build."""
+    """`cargo-run`, `programs`, `sam-build` and the doctests share one build."""
     return [
+        # As in the README, without the flags that select a package or a program.
+        Stage("cargo-run", long=["cargo run -- serve --help | grep 'registrar serve'"], compiles=True),
         Stage("programs", [f"{COMMIT} {RUST} build"], compiles=True),
-        Stage("sam", needs=PROGRAM, compiles=True, core=True, steps=[
+        Stage("sam-build", needs=PROGRAM, compiles=True, core=True, steps=[
             f"{COMMIT} SAM_BUILD_MODE=debug sam build --template template.yaml --build-dir {target('sam')} "
             "--parameter-overrides Architecture=x86_64"]),
         # Lints are warnings in the workspace, so that a build never stops on one.
         Stage("clippy", [f"{RUST} cargo clippy --lib --bins --tests --examples -- -D warnings"], compiles=True, quick=True),
-        # As in the README, without the flags that select a package or a program.
-        Stage("cargo-run", long=[f"CARGO_TARGET_DIR={target('run')} cargo run -- serve --help | grep 'registrar serve'"], compiles=True),
         Stage("cargo-install", long=[f"{RUST} install"], needs=["programs"], compiles=True),
         # As a user builds it: optimized for size, with zig as the C compiler. It shares nothing with the other builds.
         Stage("arm64", compiles=True, tools=["arm64"], needs=PROGRAM, long=[
@@ -99,65 +101,68 @@ def with_program() -> list[Stage]:
     transfer = f"{PYTEST} -s tests/transfer"
     no_cases = f"echo {quote(f'left out: there is no {SHARED}/cases')}; exit {LEFT_OUT}"
     return [
-        Stage("process", ["python tests/serve/durability/process.py"], needs=PROGRAM, core=True),
+        Stage("server-process", ["python tests/serve/durability/process.py"], needs=PROGRAM, core=True),
         *(Stage(name, sample=[f"{half} -m 'not long'"], long=[half], tools=["curl"], needs=PROGRAM)
           for name, half in zip(("integration", "integration-2"), halves, strict=True)),
-        Stage("messages", sample=[messages], long=[f"REGISTRAR_LONG=1 {messages}"], needs=PROGRAM),
+        Stage("encode-decode", sample=[messages], long=[f"REGISTRAR_LONG=1 {messages}"], needs=PROGRAM),
         Stage("protobuf-suite", long=[f"{PYTEST} -s tests/codecs/test_protobuf_suite.py"], tools=["node-codecs", "glibc"], needs=PROGRAM),
         Stage("avro-java", long=[f"{PYTEST} -s tests/codecs/test_avro_resolution.py"], tools=["java-avro-7.9.5"], needs=PROGRAM),
         Stage("buf", long=[f"{PYTEST} -s tests/buf"], tools=["node-buf"], needs=PROGRAM),
         Stage("kcat", [f"{PYTEST} tests/messages/test_kcat.py"], tools=["kcat"], needs=PROGRAM),
-        Stage("access", scripts("serve/access", "tls credentials commands audit pages"), tools=["curl"], needs=PROGRAM),
-        Stage("readme", ["python tests/clients/readme.py", "python tests/docs/sessions.py", "python tests/docs/mentions.py"],
+        Stage("access-control", scripts("serve/access", "tls credentials commands audit pages"), tools=["curl"], needs=PROGRAM),
+        Stage("doc-examples", ["python tests/clients/readme.py", "python tests/docs/sessions.py", "python tests/docs/mentions.py"],
               tools=["curl"], needs=PROGRAM),
         Stage("cli", scripts("cli", "connections schemas"), needs=PROGRAM, core=True),
-        Stage("transfer", sample=[f"{unless_set('REGISTRAR_IMPORT_HISTORIES', '1')} {unless_set('REGISTRAR_IMPORT_SUBJECTS', '1200')} {transfer}"],
+        Stage("import-export", sample=[f"{unless_set('REGISTRAR_IMPORT_HISTORIES', '1')} {unless_set('REGISTRAR_IMPORT_SUBJECTS', '1200')} {transfer}"],
               long=[transfer], needs=PROGRAM),
-        Stage("restore", ["python tests/deploy/restore_drill.py"], needs=PROGRAM),
-        Stage("front", ["python tests/front/run.py"], needs=PROGRAM),
-        Stage("cases", [f"[ -d {quote(f'{SHARED}/cases')} ] || {{ {no_cases}; }}; python tests/conformance/shared_cases.py"],
+        Stage("aws-restore", ["python tests/deploy/restore_drill.py"], needs=PROGRAM),
+        Stage("aws-gateways", ["python tests/front/run.py"], needs=PROGRAM),
+        Stage("bug-reports", [f"[ -d {quote(f'{SHARED}/cases')} ] || {{ {no_cases}; }}; python tests/conformance/shared_cases.py"],
               needs=PROGRAM, core=True),
         Stage("metrics", [*scripts("metrics", "scrape traces census"), *scripts("metrics", "functions", venv("ministack"))],
               tools=["python-ministack"], needs=PROGRAM),
         Stage("prometheus", long=[f"{PYTEST} tests/metrics/test_prometheus.py"], tools=["prometheus"], needs=PROGRAM),
         Stage("openapi", long=["python tests/conformance/openapi.py"], needs=PROGRAM),
-        Stage("clients", [*scripts("clients/python", "confluent community protobuf json_schema rules messages encryption"),
+        Stage("python-clients", [*scripts("clients/python", "confluent community protobuf json_schema rules messages encryption"),
                           "python tests/clients/snippets.py python"], needs=PROGRAM, core=True),
-        Stage("node", [*(f"python tests/clients/against_serve.py node tests/clients/node/{name}.js"
+        Stage("clickhouse", long=[f"CHDB_PYTHON={venv('clickhouse')} {PYTEST} tests/clients/tools/test_clickhouse.py"],
+              tools=["python-clickhouse"], needs=PROGRAM),
+        Stage("console-requests", [f"{PYTEST} tests/clients/tools/test_consoles.py"], needs=PROGRAM),
+        Stage("node-clients", [*(f"python tests/clients/against_serve.py node tests/clients/node/{name}.js"
                          for name in ("kafkajs", "confluentinc", "rules")), "python tests/clients/snippets.py node"],
               tools=["node-clients"], needs=PROGRAM),
-        Stage("go", ["python tests/clients/closed/run.py go", "python tests/clients/snippets.py go",
+        Stage("go-clients", ["python tests/clients/closed/run.py go", "python tests/clients/snippets.py go",
                      f"python tests/clients/go/exporters/run.py {target('clients-go-exporters')}"], tools=["go-client"], needs=PROGRAM),
-        Stage("java", [f"{PYTEST} tests/clients/java/test_client.py"], tools=["java-client", "java-avro-7.9.5"], needs=PROGRAM),
+        Stage("java-client", [f"{PYTEST} tests/clients/java/test_client.py"], tools=["java-client", "java-avro-7.9.5"], needs=PROGRAM),
         Stage("java-serializers", long=[f"{PYTEST} tests/clients/java/test_serializers.py"],
               tools=["java-rules-7.7.0", "java-protobuf-5.5.3"], needs=PROGRAM),
-        Stage("connect", long=[f"{PYTEST} tests/clients/java/test_connect.py"],
+        Stage("kafka-connect", long=[f"{PYTEST} tests/clients/java/test_connect.py"],
               tools=["java-broker", "java-connect", "java-rules-7.7.0", "postgresql", "kcat"], needs=PROGRAM),
         Stage("go-confluent", long=[f"{PYTEST} tests/clients/go-confluent"], tools=["go-confluent"], needs=PROGRAM),
-        Stage("git-loop", [f"{PYTEST} tests/clients/git_loop -k python-"], needs=PROGRAM),
-        Stage("git-loop-java-go", long=[f"{PYTEST} tests/clients/git_loop -k 'not python-'"], needs=PROGRAM,
+        Stage("push-and-produce", [f"{PYTEST} tests/clients/git_loop -k python-"], needs=PROGRAM),
+        Stage("push-and-produce-java-go", long=[f"{PYTEST} tests/clients/git_loop -k 'not python-'"], needs=PROGRAM,
               tools=["java-rules-7.7.0", "java-protobuf-5.5.3", "go-confluent"]),
-        Stage("retries", long=[f"{PYTEST} tests/clients/retries"], needs=PROGRAM,
+        Stage("client-retries", long=[f"{PYTEST} tests/clients/retries"], needs=PROGRAM,
               tools=["java-client", "java-avro-7.9.5", "java-rules-7.7.0", "node-clients", "go-client", "go-confluent"]),
         Stage("kafka", long=[f"{PYTEST} tests/clients/java/test_broker.py"], tools=["java-broker", "java-flink", "kcat"], needs=PROGRAM),
-        Stage("rust", tools=["rust-client"], needs=PROGRAM, long=[
+        Stage("rust-client", tools=["rust-client"], needs=PROGRAM, long=[
             "python tests/clients/snippets.py rust", "python tests/clients/closed/run.py rust",
             f"python tests/clients/against_serve.py {target('clients-rust/debug/registrar-client-tests')}"]),
-        Stage("closed", ["python tests/clients/closed/oidc.py",
+        Stage("client-authentication", ["python tests/clients/closed/oidc.py",
                          "python tests/clients/closed/run.py confluent-kafka confluentinc kafkajs curl"],
               tools=["node-clients", "curl"], needs=PROGRAM),
-        Stage("kill9", sample=["python tests/serve/durability/kill9.py 10"], long=["python tests/serve/durability/kill9.py"],
+        Stage("crash-recovery", sample=["python tests/serve/durability/kill9.py 10"], long=["python tests/serve/durability/kill9.py"],
               needs=PROGRAM, core=True),
-        Stage("folders", ["python tests/serve/durability/folders.py"], needs=PROGRAM, core=True),
-        Stage("disk", ["python tests/serve/durability/disk.py"], needs=PROGRAM),
-        Stage("instructions", long=["python tests/bench/instructions.py"], tools=["valgrind"], needs=[*PROGRAM, "cargo-install"]),
-        Stage("install", long=[f"python tests/install/run.py {venv('install', '')}"], tools=["python-install"], needs=PROGRAM),
+        Stage("data-folders", ["python tests/serve/durability/folders.py"], needs=PROGRAM, core=True),
+        Stage("full-disk", ["python tests/serve/durability/disk.py"], needs=PROGRAM),
+        Stage("instruction-counts", long=["python tests/bench/instructions.py"], tools=["valgrind"], needs=[*PROGRAM, "cargo-install"]),
+        Stage("release-packages", long=[f"python tests/install/run.py {venv('install', '')}"], tools=["python-install"], needs=PROGRAM),
         Stage("helm", [f"{PYTEST} {HELM}"], tools=["helm", "python-install"], needs=PROGRAM),
-        Stage("image", ["python tests/install/image.py"], needs=PROGRAM),
-        Stage("lambda", ["python tests/lambda/watch.py"], needs=[*PROGRAM, "sam"], core=True),
-        Stage("emulator", sample=[f"{PYTEST} tests/emulator -m 'not long'"], long=[f"{PYTEST} tests/emulator"],
-              tools=["python-ministack", "python-awscli"], needs=[*PROGRAM, "sam"]),
-        Stage("hostile", sample=["python tests/serve/hostile/run.py --untimed 'wrong types' numbers paths framing"],
+        Stage("container-image", ["python tests/install/image.py"], needs=PROGRAM),
+        Stage("lambda-functions", ["python tests/lambda/watch.py"], needs=[*PROGRAM, "sam-build"], core=True),
+        Stage("aws-emulator", sample=[f"{PYTEST} tests/emulator -m 'not long'"], long=[f"{PYTEST} tests/emulator"],
+              tools=["python-ministack", "python-awscli"], needs=[*PROGRAM, "sam-build"]),
+        Stage("hostile-input", sample=["python tests/serve/hostile/run.py --untimed 'wrong types' numbers paths framing"],
               long=["python tests/serve/hostile/run.py"], needs=PROGRAM, timed=True),
         Stage("browser", ["python tests/browser/run.py tour mouse defences"], tools=["chromium", "node-browser", "curl"], needs=PROGRAM,
               long=["python tests/browser/run.py events hostile keyboard scriptless issuer", "python tests/browser/run.py large"], timed=True),
@@ -168,22 +173,22 @@ def test_programs() -> list[Stage]:
     """These run the tests that are written in Rust."""
     ministack = venv("ministack")
     return [
-        Stage("serializers", [f"{PYTEST} tests/clients/serializers"], tools=["java-avro-7.9.5"], needs=PROGRAM),
+        Stage("rust-serializers", [f"{PYTEST} tests/clients/serializers"], tools=["java-avro-7.9.5"], needs=PROGRAM),
         Stage("unit", [f"{RUST} unit", f"{COMMIT} {RUST} cargo test --doc --no-fail-fast"], needs=PROOFS, quick=True, core=True),
-        Stage("ministack", [*scripts("conformance/ministack", "races large start kills", ministack),
+        Stage("dynamodb-emulator", [*scripts("conformance/ministack", "races large start kills", ministack),
                             f"{ministack} tests/lambda/functions.py"],
               sample=[f"{ministack} tests/conformance/ministack/run.py --sample"], tools=["python-ministack"], needs=PROGRAM,
               long=scripts("conformance/ministack", "run access_matrix", ministack), core=True),
         Stage("conformance", [proof("registrar", "--skip transcripts::")], needs=PROOFS, quick=True, core=True),
-        Stage("transcripts", [proof("registrar", "transcripts::")], needs=PROOFS, core=True),
-        Stage("crowd", [proof("registrar-crowd", '${REGISTRAR_CROWD:+"$REGISTRAR_CROWD"}')], needs=PROOFS, core=True,
+        Stage("confluent-replay", [proof("registrar", "transcripts::")], needs=PROOFS, core=True),
+        Stage("contention", [proof("registrar-crowd", '${REGISTRAR_CROWD:+"$REGISTRAR_CROWD"}')], needs=PROOFS, core=True,
               long=[f"REGISTRAR_CROWD_{size} {proof('registrar-crowd', 'a_fleet')}" for size in ("START_SECONDS=60", "FLEETS=10")]),
         # Prints the tables of docs/reference/cost.md, and fails if that page has others.
         Stage("cost", [f"{RUST} run registrar-faults/units | python3 tests/bench/cost.py"], needs=PROOFS,
               sample=[f"REGISTRAR_LONG=1 {proof('registrar-faults', 'access_budget::')}"]),
         Stage("fuzz", [proof("registrar-fuzzing")], needs=PROOFS, core=True),
         Stage("races", [proof("registrar-races")], needs=PROOFS, core=True),
-        Stage("faults", [proof("registrar-faults")], needs=PROOFS, core=True),
+        Stage("fault-injection", [proof("registrar-faults")], needs=PROOFS, core=True),
     ]
 
 

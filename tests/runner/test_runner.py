@@ -11,9 +11,11 @@ import environment
 import lint
 import rust
 import tools
-from execute import Executor, Verdict
+from aliases import ALIASES
+from execute import Executor, Outcome, Verdict
 from places import ROOT, SHARED
 from record import Record, narrowing
+from report import Report
 from schedule import next_stage, run_all
 from stage import Size, Stage, part_of, plan
 from stages import STAGES
@@ -108,6 +110,20 @@ def test_no_setting_of_aws_reaches_a_stage():
     assert (env["AWS_EC2_METADATA_DISABLED"], env["PIP_CERT"], env["NO_PROXY"]) == ("true", "ca.pem", "corp,127.0.0.1,localhost,::1")
 
 
+def test_a_run_outside_ci_builds_with_the_settings_of_plain_cargo():
+    assert [name for name in environment.of_run({}, is_long=False) if name.startswith(("CARGO_PROFILE", "CARGO_INCREMENTAL", "RUSTFLAGS"))] == []
+    assert "--target" not in rust.words_of("build")
+
+
+def test_the_tests_change_the_features_of_few_dependencies():
+    # A crate with other features is compiled again after `cargo run`, and so is every crate that uses it.
+    def crates(edges):
+        tree = ["cargo", "tree", "--locked", "--workspace", "--edges", edges, "--prefix", "none", "--format", "{p} {f}"]
+        return set(subprocess.check_output(tree, cwd=ROOT, text=True).replace(" (*)", "").splitlines())
+
+    assert {line.split()[0] for line in crates("normal,build") - crates("normal,build,dev")} == {"apache-avro", "registrar-api"}
+
+
 def test_the_table_names_only_what_exists():
     earlier = []
     for stage in STAGES:
@@ -115,6 +131,31 @@ def test_the_table_names_only_what_exists():
         earlier.append(stage.name)
         for path in re.findall(r"(?<![\w/])tests/[\w/.-]+", " ".join([*stage.steps, *stage.sample, *stage.long])):
             assert (ROOT / path).exists(), path
+
+
+def test_each_alias_selects_its_stage():
+    listed = subprocess.check_output([ROOT / "tests/run", "--list", *ALIASES], text=True).split()
+    assert set(ALIASES.values()) <= set(listed)
+    assert not ALIASES.keys() & {stage.name for stage in STAGES}
+
+
+def test_a_pipe_gets_the_start_and_the_end_of_each_stage_and_a_summary(tmp_path, capsys):
+    report = Report(tmp_path)
+    report.print_start(Stage("one"))
+    assert capsys.readouterr().out.split()[1:] == ["one", "started"]
+    failure = Outcome(Verdict.FAILED, 3, 2, "the cause")
+    report.print_end(Stage("one"), failure)
+    assert "FAILED after 3 s" in capsys.readouterr().out
+    report.print_summary({"one": failure, "two": Outcome(Verdict.PASSED)}, [])
+    summary = capsys.readouterr().out
+    assert "the cause" in summary and summary.endswith("These stages failed: one\n1 passed, 1 failed\n")
+
+
+def test_the_map_names_each_folder_and_stage():
+    page = (ROOT / "tests/README.md").read_text()
+    paths = subprocess.check_output(["git", "ls-files"], cwd=ROOT / "tests", text=True).splitlines()
+    names = {path.split("/")[0] + "/" for path in paths if "/" in path} | {stage.name for stage in STAGES}
+    assert [name for name in names if f"`{name}`" not in page] == []
 
 
 def test_the_default_run_has_each_simulation_and_needs_only_python():

@@ -13,6 +13,7 @@ from places import LOGS, ROOT, TARGET, VENV
 from stage import LEFT_OUT
 
 TERRAFORM = ["terraform=1.15.5", "terraform-provider-aws=6.46.0", "terraform-provider-random=3.9.0"]
+SEMVER_CHECKS = "cargo-semver-checks@0.51.0"
 JAVA = ROOT / "tests/clients/java"
 # Maven Central has Confluent's serializers only inside other projects' jars. The names end in Confluent's version. Parts of them are
 # under the Confluent Community License, so they are never shipped.
@@ -147,6 +148,13 @@ def rust_client() -> None:
     run("cargo", "build", "--locked", "--quiet", "--manifest-path", manifest, "--target-dir", TARGET / "clients-rust")
 
 
+def semver_checks() -> None:
+    """It is not optimized, because that would take longer than the few checks that it makes."""
+    folder = TARGET / "semver-checks"
+    once(folder, SEMVER_CHECKS, partial(run, "cargo", "install", "--locked", "--quiet", "--debug", "--config", "profile.dev.debug=false",
+                                        "--root", folder, "--target-dir", TARGET / "semver-checks-build", SEMVER_CHECKS))
+
+
 def go_client() -> None:
     require("go")
     go = ["env", "CGO_ENABLED=0", "go", "-C", "tests/clients/go"]
@@ -166,6 +174,7 @@ TOOLS: dict[str, Callable[[], None]] = {
     "python": partial(python, "main", "--no-binary", "hkdf"),
     "python-awscli": partial(python, "awscli"),
     "python-checkov": partial(python, "checkov"),
+    "python-clickhouse": partial(python, "clickhouse"),
     "python-install": partial(python, "install"),
     "python-lint": partial(python, "lint"),
     "python-ministack": partial(python, "ministack"),
@@ -175,6 +184,7 @@ TOOLS: dict[str, Callable[[], None]] = {
     "node-codecs": partial(node, "tests/codecs"),
     "node-lint": partial(node, "tests/lint"),
     "arm64": arm64,
+    "cargo-semver-checks": semver_checks,
     "chromium": partial(debian, "chromium", "fonts-inter", "fonts-dejavu-core"),
     "curl": partial(debian, "curl"),
     "kcat": partial(debian, "kcat"),

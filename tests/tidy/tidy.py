@@ -17,7 +17,7 @@ ROOT = Path(__file__).resolve().parents[2]
 MAX_LINES = 500
 
 TOP_LEVEL = {
-    "Cargo.toml", "Cargo.lock", "README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE", "template.yaml",
+    "Cargo.toml", "Cargo.lock", "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "LICENSE", "template.yaml",
     "CargoLambda.toml", "clippy.toml", "deny.toml", "rustfmt.toml", "samconfig.toml", "cli", "functions", "shared", "infra", "tests", "docs",
 }
 
