@@ -5,6 +5,7 @@ use crate::invalid::InvalidText;
 use crate::project::Project;
 use crate::text::{Import, LinkedSchema, SchemaText, SourceFile};
 use crate::tree::{Content, FileTree, is_no_text, unreadable, without_dots};
+use crate::versions::SeriesIndex;
 use percent_encoding::percent_decode_str;
 use registrar_client::{Error, ErrorKind};
 use registrar_formats::review::{path_of_url, relative_to};
@@ -19,7 +20,9 @@ pub(crate) type Schemas = Vec<Rc<SchemaText>>;
 
 pub(crate) struct Reader<'a> {
     pub(crate) tree: &'a FileTree<'a>,
-    project: &'a Project,
+    pub(crate) project: &'a Project,
+    /// The files that are versions; read at the first need.
+    pub(crate) series: Option<SeriesIndex>,
     /// What labels begin with, such as `git:main:`.
     origin: String,
     /// The first root as the user wrote it.
@@ -59,6 +62,7 @@ impl<'a> Reader<'a> {
             files: HashMap::new(),
             direct: HashMap::new(),
             definitions: None,
+            series: None,
             imported: RefCell::default(),
         }
     }
@@ -168,6 +172,7 @@ impl<'a> Reader<'a> {
         let mut all = Vec::<Import>::new();
         for name in &user.links.needed {
             let Some(schema) = self.find(user, name)? else { continue };
+            let schema = self.resolve_copy(schema)?;
             self.imported.get_mut().insert(schema.path().to_owned());
             if user.schema_type != SchemaType::Avro {
                 all.push(Import { name: name.clone(), schema });
@@ -221,11 +226,19 @@ impl<'a> Reader<'a> {
                 self.tree.link_target(one.schema.path()).is_none_or(|target| !files.contains(&target.as_path()))
             });
         }
+        // A name that all versions of a series define means the newest.
+        let versions: Vec<_> = found.iter().filter_map(|one| self.version_of(one.schema.path())).collect();
+        found.retain(|one| {
+            self.version_of(one.schema.path())
+                .is_none_or(|own| !versions.iter().any(|other| other.series == own.series && other.number > own.number))
+        });
         // An old commit cannot be repaired, so there the copy that still exists counts.
         found.sort_by_key(|one| (rank(one), !one.schema.path().exists()));
         match found[..] {
             [first, second, ..]
-                if rank(first) == rank(second) && !are_copies(&found) && !self.tree.is_from_git(user.path()) =>
+                if rank(first) == rank(second)
+                    && !are_copies(found.iter().copied().filter(|one| rank(one) == rank(first)), first)
+                    && !self.tree.is_from_git(user.path()) =>
             {
                 let (user, first, second) = (&user.label, &first.schema.label, &second.schema.label);
                 Err(format!("{user} uses {name}, which both {first} and {second} define; keep one of them").into())
@@ -259,8 +272,8 @@ impl<'a> Reader<'a> {
 }
 
 /// Copies of one JSON Schema mean the same, whichever is taken.
-fn are_copies(found: &[&Definition]) -> bool {
-    found.iter().all(|one| one.schema.schema_type == SchemaType::Json && one.schema.is_copy_of(&found[0].schema))
+fn are_copies<'a>(mut found: impl Iterator<Item = &'a Definition>, first: &Definition) -> bool {
+    found.all(|one| one.schema.schema_type == SchemaType::Json && one.schema.is_copy_of(&first.schema))
 }
 
 impl SchemaText {

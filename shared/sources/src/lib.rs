@@ -6,6 +6,7 @@
 
 mod build_files;
 mod bundle;
+mod exclusions;
 mod git;
 mod imports;
 mod init;
@@ -22,6 +23,7 @@ mod settings;
 mod subjects;
 mod text;
 mod tree;
+mod versions;
 
 pub use init::first_project_file;
 pub use input::{EXTENSIONS, MAX_FILE_BYTES};

@@ -1,23 +1,29 @@
 //! `registrar.toml`: which files count, and the subjects and settings of each.
 
-use crate::settings::{Acceptance, LanguageName, LintExemptions, PolicyName, Settings};
+mod globs;
+mod rule;
+
+pub use globs::Glob;
+
+use crate::settings::{Acceptance, LintExemptions, PolicyName, Settings};
 use crate::tree::{FileTree, real_path, relative, unreadable, with_slashes, without_dots};
-use glob::{MatchOptions, Pattern};
+use crate::versions::FileVersion;
+use globs::{GlobIndex, RelativePath};
 use registrar_client::{Error, ErrorKind};
 use registrar_explain::SettingPlace;
 use registrar_model::{ContextName, Level, SchemaType, Subject};
 use registrar_settings::declared;
 use registrar_text::Comments;
+use rule::SubjectRule;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use toml::Spanned;
 
 /// The name of the configuration file.
 pub const PROJECT_FILE: &str = "registrar.toml";
-
-const PLACEHOLDERS: [&str; 5] = ["path", "stem", "folder", "record", "name"];
 
 /// The top of the file, or the section of one environment.
 #[derive(Default, Deserialize)]
@@ -32,6 +38,7 @@ struct Section {
     #[serde(default)]
     lint: LintExemptions,
     normalize: Option<bool>,
+    inline: Option<bool>,
     metadata: Option<Map<String, Value>>,
     rules: Option<Map<String, Value>>,
     subjects: Vec<SubjectRule>,
@@ -39,55 +46,9 @@ struct Section {
     environments: BTreeMap<String, Self>,
 }
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct SubjectRule {
-    files: Glob,
-    #[serde(rename = "type")]
-    language: Option<LanguageName>,
-    subject: Option<Template>,
-    strategy: Option<Strategy>,
-    topic: Option<Template>,
-    #[serde(default)]
-    topics: Vec<Template>,
-    #[serde(default)]
-    key: bool,
-    level: Option<Spanned<LevelName>>,
-    policy: Option<Spanned<PolicyName>>,
-    #[serde(default)]
-    lint: LintExemptions,
-    normalize: Option<bool>,
-    metadata: Option<Map<String, Value>>,
-    rules: Option<Map<String, Value>>,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Strategy {
-    #[serde(alias = "TopicNameStrategy")]
-    Topic,
-    #[serde(alias = "RecordNameStrategy")]
-    Record,
-    #[serde(alias = "TopicRecordNameStrategy")]
-    TopicRecord,
-}
-
-/// A pattern of paths. One without a slash matches a name at any depth, and one that matches a folder matches all that is in it.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(try_from = "String")]
-pub struct Glob {
-    pattern: Pattern,
-    /// It is written with `//` in front, and does not begin anew at each root.
-    is_from_top: bool,
-}
-
-#[derive(Deserialize)]
-#[serde(try_from = "String")]
-struct Template(String);
-
 #[derive(Clone, Copy, Deserialize)]
 #[serde(try_from = "String")]
-struct LevelName(Level);
+pub(crate) struct LevelName(Level);
 
 #[derive(Deserialize)]
 #[serde(try_from = "String")]
@@ -107,6 +68,9 @@ pub struct Project {
     environment: Option<String>,
     /// The exclusions of the command line.
     excluded: Vec<Glob>,
+    /// The exclusions of the file, followed by those of the command line.
+    exclusion_index: OnceLock<GlobIndex>,
+    rule_index: OnceLock<GlobIndex>,
 }
 
 /// The values for the placeholders of a template.
@@ -114,30 +78,6 @@ pub(crate) struct Names<'a> {
     /// The import path, or the path below the root.
     pub(crate) path: &'a str,
     pub(crate) record: &'a dyn Fn() -> Option<String>,
-}
-
-impl TryFrom<String> for Glob {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<Self, String> {
-        let bare = text.trim_start_matches("./").trim_end_matches('/');
-        let anchored = if text.trim_end_matches('/').contains('/') { bare.to_owned() } else { format!("**/{bare}") };
-        let pattern =
-            Pattern::new(anchored.trim_start_matches('/')).map_err(|error| format!("{text}: {}", error.msg))?;
-        Ok(Self { pattern, is_from_top: text.starts_with("//") })
-    }
-}
-
-impl TryFrom<String> for Template {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<Self, String> {
-        let rest = PLACEHOLDERS.iter().fold(text.clone(), |rest, name| rest.replace(&format!("{{{name}}}"), "x"));
-        if rest.is_empty() || rest.contains(['{', '}']) {
-            return Err(format!("a template is a name with the placeholders {{{}}}", PLACEHOLDERS.join("}, {")));
-        }
-        Ok(Self(text))
-    }
 }
 
 impl TryFrom<String> for LevelName {
@@ -153,43 +93,6 @@ impl TryFrom<String> for Context {
 
     fn try_from(text: String) -> Result<Self, String> {
         ContextName::parse_lenient(&text).map(Self).ok_or_else(|| format!("{text} is not a valid context name"))
-    }
-}
-
-impl Template {
-    fn filled(&self, names: &Names<'_>) -> Result<String, String> {
-        let path = Path::new(names.path);
-        let part = |part: Option<&std::ffi::OsStr>| part.map(|part| part.to_string_lossy().into_owned());
-        let mut text = self.0.clone();
-        for name in PLACEHOLDERS.into_iter().filter(|name| self.0.contains(&format!("{{{name}}}"))) {
-            let value = match name {
-                "path" => Some(names.path.to_owned()),
-                "stem" => part(path.file_stem()),
-                "folder" => part(path.parent().and_then(Path::file_name)),
-                "record" => (names.record)(),
-                _ => (names.record)().and_then(|full| full.rsplit('.').next().map(str::to_owned)),
-            };
-            text = text.replace(&format!("{{{name}}}"), &value.ok_or_else(|| format!("it has no {{{name}}}"))?);
-        }
-        Ok(text)
-    }
-}
-
-impl SubjectRule {
-    /// Returns no templates if the rule has only settings.
-    fn templates(&self) -> Result<Vec<Template>, &'static str> {
-        let topics: Vec<_> = self.topic.iter().chain(&self.topics).collect();
-        let ending = match (&self.subject, self.strategy, topics.is_empty()) {
-            (subject, None, true) => return Ok(subject.iter().map(|one| Template(one.0.clone())).collect()),
-            (Some(_), ..) => return Err("has a subject, and also a strategy or a topic"),
-            (None, Some(Strategy::Record), true) => return Ok(vec![Template("{record}".to_owned())]),
-            (None, Some(Strategy::Record), false) => return Err("has a topic, which the strategy record does not use"),
-            (None, Some(_), true) => return Err("needs a topic for its strategy"),
-            (None, Some(Strategy::TopicRecord), false) => "{record}",
-            (None, _, false) if self.key => "key",
-            (None, _, false) => "value",
-        };
-        Ok(topics.iter().map(|topic| Template(format!("{}-{ending}", topic.0))).collect())
     }
 }
 
@@ -215,6 +118,7 @@ impl Section {
             policy: over.policy.or(self.policy),
             lint: self.lint.and(Some(&over.lint)),
             normalize: over.normalize.or(self.normalize),
+            inline: over.inline.or(self.inline),
             metadata: merged(self.metadata, over.metadata),
             rules: merged(self.rules, over.rules),
             subjects: over.subjects.into_iter().chain(self.subjects).collect(),
@@ -228,9 +132,8 @@ impl Section {
             only_members("metadata", metadata.as_ref(), ["properties", "tags", "sensitive"])?;
             only_members("rules", rules.as_ref(), ["domainRules", "migrationRules", "encodingRules"])?;
         }
-        let check = |rule: &SubjectRule| {
-            rule.templates().map(drop).map_err(|why| format!("the rule for {} {why}", rule.files.pattern))
-        };
+        let check =
+            |rule: &SubjectRule| rule.templates().map(drop).map_err(|why| format!("the rule for {} {why}", rule.files));
         self.subjects.iter().try_for_each(check)
     }
 }
@@ -343,6 +246,10 @@ impl Project {
         self.file.as_deref()
     }
 
+    pub(crate) fn folder(&self) -> Option<&Path> {
+        self.folder.as_deref()
+    }
+
     /// Refuses a path with files that have another `registrar.toml`, whose subjects and levels would be passed over.
     pub fn check_covers(&self, path: &Path) -> Result<(), Error> {
         if self.is_named || !path.exists() {
@@ -363,6 +270,7 @@ impl Project {
     /// Adds the exclusions of the command line.
     pub fn exclude(&mut self, globs: &[Glob]) {
         self.excluded.extend_from_slice(globs);
+        self.exclusion_index = OnceLock::new();
     }
 
     /// Returns what a command reads if it is given no path.
@@ -409,29 +317,68 @@ impl Project {
     }
 
     /// A pattern may begin at the file's own folder, at the folder that the command reads, or at the working directory.
-    fn matches(&self, glob: &Glob, file: &Path, root: &Path) -> bool {
-        let options = MatchOptions { require_literal_separator: true, ..MatchOptions::new() };
-        let start = self.folder.clone().or_else(|| std::env::current_dir().ok());
-        let bases = start.iter().map(PathBuf::as_path).chain([root]).chain(self.roots().iter().map(PathBuf::as_path));
-        let bases = bases.take(if glob.is_from_top { 1 } else { usize::MAX });
-        let mut paths = bases.filter_map(|base| file.strip_prefix(base).ok()).flat_map(Path::ancestors);
-        paths.any(|path| {
-            !path.as_os_str().is_empty() && glob.pattern.matches_with(&with_slashes(&without_dots(path)), options)
-        })
+    fn relative_paths(&self, file: &Path, root: &Path) -> Vec<RelativePath> {
+        let top = self.folder.clone().or_else(|| std::env::current_dir().ok());
+        let bases = top.iter().map(PathBuf::as_path).chain([root]).chain(self.roots().iter().map(PathBuf::as_path));
+        let mut paths = Vec::new();
+        for (index, base) in bases.enumerate() {
+            let Ok(below) = file.strip_prefix(base) else { continue };
+            for path in below.ancestors().filter(|path| !path.as_os_str().is_empty()) {
+                paths.push(RelativePath { text: with_slashes(&without_dots(path)), is_from_top: index == 0 });
+            }
+        }
+        paths
+    }
+
+    fn exclusion_position(&self, file: &Path, root: &Path) -> Option<usize> {
+        let index =
+            self.exclusion_index.get_or_init(|| GlobIndex::new(self.section.exclude.iter().chain(&self.excluded)));
+        index.find_matches(|| self.relative_paths(file, root)).first().copied()
     }
 
     pub(crate) fn excludes(&self, file: &Path, root: &Path) -> bool {
-        self.section.exclude.iter().chain(&self.excluded).any(|glob| self.matches(glob, file, root))
+        self.exclusion_position(file, root).is_some()
     }
 
-    fn rule(&self, file: &Path, root: &Path) -> Option<&SubjectRule> {
-        self.section.subjects.iter().find(|rule| self.matches(&rule.files, file, root))
+    /// Returns the entry of `exclude` that covers a file. The command line's exclusions do not count.
+    pub(crate) fn configured_exclusion(&self, file: &Path, root: &Path) -> Option<&Glob> {
+        self.section.exclude.get(self.exclusion_position(file, root)?)
+    }
+
+    pub(crate) fn has_rules_or_exclusions(&self) -> bool {
+        !self.section.subjects.is_empty() || !self.section.exclude.is_empty()
+    }
+
+    /// Returns the first rule that matches. A rule with `versions` matches only files with a version number.
+    pub(crate) fn rule(&self, file: &Path, root: &Path) -> Option<&SubjectRule> {
+        let rules = &self.section.subjects;
+        let index = self.rule_index.get_or_init(|| GlobIndex::new(rules.iter().map(|rule| &rule.files)));
+        let positions = index.find_matches(|| self.relative_paths(file, root));
+        positions
+            .into_iter()
+            .map(|position| &rules[position])
+            .find(|rule| !rule.versions || FileVersion::parse(file).is_some())
+    }
+
+    /// Returns the version that a file is, if a rule with `versions` covers it.
+    pub(crate) fn version_of(&self, file: &Path, root: &Path) -> Option<FileVersion> {
+        if self.rule(file, root)?.versions { FileVersion::parse(file) } else { None }
+    }
+
+    /// Returns whether a rule lists all subjects of a file, as those of `pull` do.
+    pub(crate) fn lists_subjects_of(&self, file: &Path, root: &Path) -> bool {
+        self.rule(file, root).is_some_and(|rule| !rule.subjects.is_empty())
     }
 
     /// Returns the subjects that the first matching rule gives a file, without their context.
     pub(crate) fn subjects(&self, file: &Path, root: &Path, names: &Names<'_>) -> Result<Vec<String>, String> {
-        let templates = self.rule(file, root).map(SubjectRule::templates).transpose()?;
-        templates.iter().flatten().map(|template| template.filled(names)).collect()
+        let Some(rule) = self.rule(file, root) else { return Ok(Vec::new()) };
+        let Some(version) = self.version_of(file, root) else { return rule.name_subjects(names, None) };
+        // The name must not depend on the part of the project that a command reads.
+        let bases = self.roots().iter().chain(self.include()).chain(&self.folder);
+        let base = bases.filter(|base| version.series.starts_with(base) && **base != version.series).max();
+        let base = base.map(PathBuf::as_path).or(version.series.parent()).unwrap_or(root);
+        rule.name_subjects(&Names { path: &relative(&version.series, base), record: names.record }, Some(&version))
     }
 
     /// Returns the language that a rule gives a file. Errors quote texts, so it never holds for a hidden file or one outside the project.
@@ -465,6 +412,8 @@ impl Project {
             accepted: all.accept.iter().filter(|one| Some(&one.file) == name.as_ref()).cloned().collect(),
             name,
             normalize: rule.and_then(|rule| rule.normalize).or(all.normalize),
+            inline: rule.and_then(|rule| rule.inline).or(all.inline),
+            version: self.version_of(file, root),
             metadata: merged(all.metadata.clone(), rule.and_then(|rule| rule.metadata.clone())),
             rules: merged(all.rules.clone(), rule.and_then(|rule| rule.rules.clone())),
         }

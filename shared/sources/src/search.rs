@@ -1,5 +1,6 @@
 //! The schemas at a path, on the disk or in a git revision.
 
+use crate::exclusions::name_some;
 use crate::git::Repository;
 use crate::imports::{Reader, Schemas};
 use crate::input::{self, EXTENSIONS, MAX_FILE_BYTES, Reason, Syntax};
@@ -52,6 +53,8 @@ pub(crate) struct Entry {
     pub(crate) subjects: Vec<String>,
     pub(crate) settings: Settings,
     pub(crate) version: Option<Version>,
+    /// Under a rule with `versions`: the earlier files of its major version, the oldest first.
+    pub(crate) earlier_files: Option<Vec<LinkedSchema>>,
     /// It is not asked for, and serves only as an earlier version of what is.
     pub(crate) is_beside: bool,
 }
@@ -141,22 +144,26 @@ impl SchemaSet {
 
     /// Warns of each file that was not read, and names those that are no schemas.
     pub fn report_omissions(&self, reporter: &dyn Reporter) {
-        const NAMED: usize = 5;
         for one in self.unread.values() {
             reporter.warn(&one.sentence());
         }
         if !self.others.is_empty() {
-            let named: Vec<_> = self.others.values().take(NAMED).map(String::as_str).collect();
-            let more = self.others.len() - named.len();
-            let more = if more == 0 { String::new() } else { format!(" and {more} more") };
-            reporter.note(&format!("skipped files that contain no schema: {}{more}", named.join(", ")));
+            let labels: Vec<_> = self.others.values().collect();
+            reporter.note(&format!("skipped files that contain no schema: {}", name_some(&labels)));
         }
     }
 }
 
 impl Entry {
     pub(crate) fn of(schema: LinkedSchema) -> Self {
-        Self { schema, subjects: Vec::new(), settings: Settings::default(), version: None, is_beside: false }
+        Self {
+            schema,
+            subjects: Vec::new(),
+            settings: Settings::default(),
+            version: None,
+            earlier_files: None,
+            is_beside: false,
+        }
     }
 }
 
@@ -353,7 +360,15 @@ impl Search {
         let (mut schemas, mut rest) = (Vec::new(), SchemaSet { is_folder: true, ..SchemaSet::default() });
         for file in files {
             let (key, label) = (file.strip_prefix(root).unwrap_or(&file).to_owned(), reader.label(&file));
-            let reason = if layout.version(&file).is_some() { Reason::Named(None) } else { Reason::Found };
+            let is_version = reader.version_of(&file).is_some();
+            if is_version
+                && tree.link_target(&file).is_some_and(|target| reader.version_of(&target) == reader.version_of(&file))
+            {
+                continue;
+            }
+            let is_declared = is_version || self.project.lists_subjects_of(&file, root);
+            let reason =
+                if is_declared || layout.version(&file).is_some() { Reason::Named(None) } else { Reason::Found };
             let why = match reader.syntax_of(&file).map(|_| reader.read(&file, reason)) {
                 Some(Ok(found)) if found.is_empty() => {
                     rest.others.insert(key, label);
@@ -378,6 +393,11 @@ impl Search {
             rest.unread.insert(key, Unread { label, why, digest: tree.digest(&file) });
         }
         self.drop_links(tree, root, &mut schemas);
+        for own in std::mem::take(&mut schemas) {
+            if reader.resolve_copy(Rc::clone(&own))?.path() == own.path() {
+                schemas.push(own);
+            }
+        }
         for file in tree.hidden_below(root).into_iter().filter(|file| tree.wants(file)) {
             if !self.project.excludes(&file, root) && self.is_hidden_schema(&mut reader, &file) {
                 let (label, why) = (reader.label(&file), "it is hidden and was not given as a path".to_owned());
@@ -431,14 +451,19 @@ impl Search {
             let start = self.project.roots().iter().find_map(|start| file.strip_prefix(start).ok()).unwrap_or(below);
             let names = Names { path: &with_slashes(start), record: &|| record_of(&schema) };
             // A file without a name that its template needs is reported by `push`, and has no subject to be paired by.
-            let subjects = self.project.subjects(&file, &root, &names).unwrap_or_default();
+            let mut subjects = self.project.subjects(&file, &root, &names).unwrap_or_default();
+            let earlier_files = reader.link_earlier_files(&schema.own)?;
+            if earlier_files.is_some() {
+                // The whole series has these subjects, so they do not tell which old file this one was.
+                subjects.clear();
+            }
             let mut settings = self.project.settings(&file, &root);
             if let Some(level) = version.as_ref().and_then(|one| one.level) {
                 settings.level = Some(level);
                 settings.level_place = Some(SettingPlace::Manifest);
             }
             let member = if is_single { None } else { member };
-            set.entries.insert((key, member), Entry { schema, subjects, settings, version, is_beside });
+            set.entries.insert((key, member), Entry { schema, subjects, settings, version, earlier_files, is_beside });
         }
         set.imported = reader.imported.take();
         Ok(set)

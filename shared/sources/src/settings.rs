@@ -2,6 +2,7 @@
 
 use crate::review::{SchemaReport, Verdict};
 use crate::text::LinkedSchema;
+use crate::versions::FileVersion;
 use registrar_client::Reporter;
 use registrar_explain::{Advised, SettingPlace};
 use registrar_formats::review::{Lint, LintRule};
@@ -24,6 +25,10 @@ pub struct Settings {
     pub(crate) level_place: Option<SettingPlace>,
     pub(crate) policy_place: Option<SettingPlace>,
     pub(crate) normalize: Option<bool>,
+    /// Whether Avro is stored with its imported types inside. `None` stores references, with a warning.
+    pub(crate) inline: Option<bool>,
+    /// Which version the file is, under a rule with `versions`.
+    pub(crate) version: Option<FileVersion>,
     pub(crate) metadata: Option<Map<String, Value>>,
     pub(crate) rules: Option<Map<String, Value>>,
     pub(crate) lint: LintExemptions,
@@ -128,18 +133,39 @@ fn digest(old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
 }
 
 impl Settings {
+    /// `check` takes `old` from Git and `push` from the registry, and both must get the same digest.
+    fn digest(&self, old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
+        if self.version.is_some() {
+            // The file's name already says which step is meant.
+            return digest(None, new);
+        }
+        let inlined = if self.inline == Some(true) { old.and_then(LinkedSchema::inlined) } else { None };
+        digest(inlined.as_ref().or(old), new)
+    }
+
     /// Returns the reason if the configuration accepts exactly this text after `old`.
     pub fn acceptance(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<&str> {
-        self.accepted.iter().find(|one| one.change == digest(old, schema)).map(|one| one.reason.0.as_str())
+        self.accepted.iter().find(|one| one.change == self.digest(old, schema)).map(|one| one.reason.0.as_str())
     }
 
     /// Returns how a project accepts this text; `None` without a configuration.
     pub fn how_to_accept(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<String> {
+        Some(format!("if this is intended, add to `accept` in registrar.toml: {}", self.accept_entry(old, schema)?))
+    }
+
+    /// Returns the entry of `accept` for this text, with an empty reason; `None` without a configuration.
+    pub(crate) fn accept_entry(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<String> {
+        self.accept_entry_with_reason(old, schema, "")
+    }
+
+    pub(crate) fn accept_entry_with_reason(
+        &self,
+        old: Option<&LinkedSchema>,
+        schema: &LinkedSchema,
+        reason: &str,
+    ) -> Option<String> {
         let file = json!(self.name.as_ref()?);
-        let change = digest(old, schema);
-        Some(format!(
-            "if this is intended, add to `accept` in registrar.toml: {{file = {file}, change = \"{change}\", reason = \"\"}}"
-        ))
+        Some(format!("{{file = {file}, change = \"{}\", reason = {}}}", self.digest(old, schema), json!(reason)))
     }
 
     /// Lets an incompatible schema pass if it is accepted, and otherwise says how to accept it.
@@ -163,8 +189,13 @@ impl Settings {
 
     /// Returns whether `lint` leaves a finding out.
     pub fn exempts(&self, lint: &Lint) -> bool {
-        let rule: &str = lint.rule.into();
-        self.lint.ignore.contains(&lint.path) || self.lint.allow.iter().any(|allowed| allowed.0 == rule)
+        self.exempts_finding(lint.rule.into(), &lint.path)
+    }
+
+    /// Returns whether `lint` leaves out what a rule finds at a path.
+    pub(crate) fn exempts_finding(&self, rule: &str, path: &str) -> bool {
+        self.lint.ignore.iter().any(|ignored| ignored == path)
+            || self.lint.allow.iter().any(|allowed| allowed.0 == rule)
     }
 
     /// Adds the metadata and rules to the body of a request.

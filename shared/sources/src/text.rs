@@ -174,6 +174,15 @@ impl LinkedSchema {
         }
     }
 
+    /// Returns an Avro schema with the types of its imports inside; `None` if it is invalid or has nothing to inline.
+    pub(crate) fn inlined(&self) -> Option<Self> {
+        if self.own.schema_type != SchemaType::Avro || self.imports.is_empty() {
+            return None;
+        }
+        let text = self.parsed().ok()?.formatted("resolved").to_string();
+        Some(Self::new(Rc::new(SchemaText::new(self.own.label.clone(), SchemaType::Avro, text)), Vec::new()))
+    }
+
     /// Whether it was read from a file, and not from a registry.
     pub fn is_of_file(&self) -> bool {
         self.own.file.is_some()

@@ -6,8 +6,8 @@ use crate::review::{Finding, SchemaReport, Verdict, place_of_import};
 use crate::settings::Settings;
 use crate::subjects::{ImportRoots, path_below, record_of};
 use crate::text::{Import, LinkedSchema, SchemaText};
+use crate::versions::FileVersion;
 use registrar_client::Error;
-
 use registrar_model::{ContextName, SchemaType, Subject};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -21,6 +21,12 @@ pub(crate) struct Unit {
     pub(crate) schema: LinkedSchema,
     /// The names of its references, with the places of their units.
     pub(crate) imports: Vec<(String, usize)>,
+    /// The file before it in its series of versions.
+    pub(crate) previous: Option<usize>,
+    /// Whether it is stored with its imported types inside, and so has no references.
+    pub(super) is_inline: bool,
+    /// Whether a rule lists all its subjects.
+    pub(crate) has_listed_subjects: bool,
     /// The folder at which its path begins.
     pub(crate) root: PathBuf,
     pub(crate) subjects: Vec<String>,
@@ -64,12 +70,18 @@ impl Graph {
             })
         };
         for (reader, own) in schemas {
-            place_of(&mut graph.units, reader, own);
+            place_of(&mut graph.units, reader, readers[reader].resolve_copy(own)?);
         }
         let mut next = 0;
         while let Some(Unit { schema, reader, .. }) = graph.units.get(next) {
             let (own, reader) = (Rc::clone(&schema.own), *reader);
-            let imports = references_of(&mut readers[reader], &own)?;
+            let settings = project.settings(own.path(), &readers[reader].roots[0]);
+            let is_inline = own.schema_type == SchemaType::Avro && settings.inline == Some(true);
+            let imports = if is_inline { Vec::new() } else { references_of(&mut readers[reader], &own)? };
+            let previous = readers[reader].read_earlier_versions(&own)?.pop();
+            graph.units[next].previous = previous.map(|previous| place_of(&mut graph.units, reader, previous));
+            graph.units[next].settings = settings;
+            graph.units[next].is_inline = is_inline;
             roots.learn(&own, &imports);
             let imports =
                 imports.into_iter().map(|one| (one.name, place_of(&mut graph.units, reader, one.schema))).collect();
@@ -85,9 +97,8 @@ impl Graph {
 
     fn order(&mut self) {
         for depth in 0.. {
-            let is_ready = |unit: &Unit| {
-                unit.depth.is_none() && unit.imports.iter().all(|(_, to)| self.units[*to].depth.is_some())
-            };
+            let is_ready =
+                |unit: &Unit| unit.depth.is_none() && unit.prerequisites().all(|to| self.units[to].depth.is_some());
             let ready: Vec<_> = (0..self.units.len()).filter(|&place| is_ready(&self.units[place])).collect();
             if ready.is_empty() {
                 break;
@@ -100,9 +111,7 @@ impl Graph {
             let (mut chain, mut at) = (Vec::new(), Some(place).filter(|&place| self.units[place].depth.is_none()));
             while let Some(here) = at {
                 at = self.units[here]
-                    .imports
-                    .iter()
-                    .map(|(_, to)| *to)
+                    .prerequisites()
                     .find(|&to| self.units[to].depth.is_none() && !chain.contains(&here));
                 chain.push(here);
             }
@@ -132,7 +141,7 @@ impl Graph {
         for (place, unit) in self.units.iter_mut().enumerate() {
             let (reader, file) = (&readers[unit.reader], unit.schema.own.path());
             unit.root = roots.root_of(&unit.schema, project, reader);
-            unit.settings = project.settings(file, &reader.roots[0]);
+            unit.has_listed_subjects = project.lists_subjects_of(file, &reader.roots[0]);
             let path = path_below(file, &unit.root);
             let named =
                 project.subjects(file, &reader.roots[0], &Names { path: &path, record: &|| record_of(&unit.schema) });
@@ -143,7 +152,9 @@ impl Graph {
                     unit.fault.take().or(unit.schema.parsed().is_ok().then(|| Finding::new("NO_SUBJECT", message)));
                 Vec::new()
             });
-            names.extend(import_paths.remove(&place).unwrap_or_default());
+            if !unit.has_listed_subjects {
+                names.extend(import_paths.remove(&place).unwrap_or_default());
+            }
             if names.is_empty() && unit.schema.own.record_name().is_none() {
                 let whole = project.path_without_roots(file).filter(|whole| *whole != path);
                 unit.subject_in_project = whole.map(|whole| qualified(&self.context, &whole));
@@ -164,6 +175,7 @@ impl Graph {
     /// the references decides whether every name leads to the right file.
     fn settle_references(&mut self) {
         let mut order: Vec<_> = (0..self.units.len()).filter(|&place| self.units[place].depth.is_some()).collect();
+        order.retain(|&place| !self.units[place].is_inline);
         order.sort_by_key(|&place| self.units[place].depth);
         for place in order {
             let mut met = self.texts_behind(&self.units[place].imports);
@@ -207,14 +219,15 @@ impl Graph {
     /// Names a schema that a file outside the graph imports by `name`, and before took from the subject `before`.
     pub(super) fn use_as_import(&mut self, place: usize, name: &str, before: Option<String>) {
         let unit = &mut self.units[place];
-        let by_path = (unit.schema.own.schema_type == SchemaType::Protobuf).then(|| qualified(&self.context, name));
+        let is_named_by_path = unit.schema.own.schema_type == SchemaType::Protobuf && !unit.has_listed_subjects;
+        let by_path = is_named_by_path.then(|| qualified(&self.context, name));
         if let Some(subject) = before.or(by_path) {
             (unit.subjects, unit.subject_in_project) = (vec![subject], None);
         }
     }
 
     /// A reference without a context lies in that of its user, so none leads from another context into the default one.
-    pub(super) fn refuse_unreachable_imports(&mut self) {
+    pub(crate) fn refuse_unreachable_imports(&mut self) {
         for place in 0..self.units.len() {
             let unit = &self.units[place];
             if let Some((user, target)) =
@@ -238,27 +251,72 @@ impl Graph {
 
     /// Gives a fault to each schema whose subject an earlier one has.
     pub(crate) fn refuse_shared_subjects(&mut self) {
-        let mut owners = HashMap::new();
-        for unit in &mut self.units {
-            let label = &unit.schema.own.label;
-            for subject in &unit.subjects {
-                let first = owners.entry(Subject::parse(subject)).or_insert_with(|| label.clone());
-                if first != label {
+        let mut owners = HashMap::<_, Vec<usize>>::new();
+        for place in 0..self.units.len() {
+            for subject in self.units[place].subjects.clone() {
+                let unit = &self.units[place];
+                let earlier = owners.entry(Subject::parse(&subject)).or_default();
+                if let Some(rival) =
+                    earlier.iter().map(|&other| &self.units[other]).find(|other| !unit.may_share_subject(other))
+                {
                     let why = format!(
-                        "{first} and {label} both have the subject {subject}; exclude one, or name it in registrar.toml"
+                        "{} and {} both have the subject {subject}; exclude one, or name it in registrar.toml",
+                        rival.schema.own.label, unit.schema.own.label
                     );
-                    unit.fault = Some(Finding::new(SUBJECT_TAKEN, why));
+                    self.units[place].fault = Some(Finding::new(SUBJECT_TAKEN, why));
                 }
+                earlier.push(place);
             }
         }
+    }
+
+    /// Returns the places of the files before a version in its series, the newest first.
+    pub(crate) fn earlier_versions(&self, unit: &Unit) -> impl Iterator<Item = usize> {
+        std::iter::successors(unit.previous, |&place| self.units[place].previous)
+    }
+
+    /// Returns the files that a version must be compatible with, the oldest first.
+    pub(crate) fn earlier_of_major(&self, unit: &Unit, takes_all: bool) -> Vec<LinkedSchema> {
+        let major = |unit: &Unit| unit.settings.version.as_ref().and_then(FileVersion::major);
+        let earlier = self.earlier_versions(unit).map(|place| &self.units[place]);
+        let earlier = earlier.filter(|old| major(old) == major(unit) && old.schema.parsed().is_ok());
+        let mut schemas: Vec<_> =
+            earlier.take(if takes_all { usize::MAX } else { 1 }).map(|old| old.schema.clone()).collect();
+        schemas.reverse();
+        schemas
     }
 }
 
 impl Unit {
+    /// Returns the places of the units that are registered before it.
+    fn prerequisites(&self) -> impl Iterator<Item = usize> {
+        self.imports.iter().map(|(_, to)| *to).chain(self.previous)
+    }
+
+    /// The versions of a series share their subject. So do equal files that `pull` has written for two names of a reference.
+    pub(crate) fn may_share_subject(&self, other: &Self) -> bool {
+        if self.schema.own.label == other.schema.own.label {
+            return true;
+        }
+        match (&self.settings.version, &other.settings.version) {
+            (Some(own), Some(theirs)) => own.series == theirs.series && own.number != theirs.number,
+            _ => self.has_listed_subjects && other.has_listed_subjects && self.schema.has_texts_of(&other.schema),
+        }
+    }
+
+    /// Returns the text that is sent to a registry.
+    pub(super) fn sent_text(&self) -> Rc<SchemaText> {
+        let inlined = if self.is_inline { self.schema.inlined() } else { None };
+        Rc::clone(&inlined.as_ref().unwrap_or(&self.schema).own)
+    }
+
     fn new(reader: usize, own: Rc<SchemaText>) -> Self {
         Self {
             schema: LinkedSchema::new(own, Vec::new()),
             imports: Vec::new(),
+            previous: None,
+            is_inline: false,
+            has_listed_subjects: false,
             root: PathBuf::new(),
             subjects: Vec::new(),
             settings: Settings::default(),
@@ -293,10 +351,14 @@ impl Unit {
         let own = &self.schema.own;
         let is_missing = |name: &&str| self.imports.iter().all(|(found, _)| found != name);
         let missing: Vec<_> = own.links.needed.iter().map(String::as_str).filter(is_missing).collect();
-        (own.schema_type == SchemaType::Protobuf && !missing.is_empty()).then(|| {
-            let why = format!("no file supplies the import {}; give --include DIR, after `buf export . --output DIR` if it is a dependency in buf.yaml", missing.join(", "));
-Finding { place: place_of_import(own, missing[0]), ..Finding::new("MISSING_IMPORT", why) }
-})
+        if own.schema_type != SchemaType::Protobuf || missing.is_empty() {
+            return None;
+        }
+        let why = format!(
+            "no file supplies the import {}; give --include DIR, after `buf export . --output DIR` if it is a dependency in buf.yaml",
+            missing.join(", ")
+        );
+        Some(Finding { place: place_of_import(own, missing[0]), ..Finding::new("MISSING_IMPORT", why) })
     }
 
     /// Returns what keeps any registry from taking it.
