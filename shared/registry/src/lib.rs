@@ -63,7 +63,7 @@ pub use request::{
 };
 pub use response::{ContextDescription, ListedSchema, Registered, SchemaById, Verdict, VersionedSchema};
 pub use response_cache::RecordedChecks;
-pub use scheduler::{LIGHT_BYTES, Scheduler};
+pub use scheduler::{LIGHT_BYTES, MODERATE_BYTES, Scheduler};
 pub use server_settings::{MAX_REFERENCES, Settings};
 pub use settings::{Precondition, SettingStamp, SettingStates};
 pub use states::{Disabled, StatedVersion, SubjectSummary};

@@ -12,6 +12,9 @@ use std::pin::Pin;
 /// Longest text that takes only some milliseconds of work. It is the default of [`crate::Settings::long_work_bytes`].
 pub const LIGHT_BYTES: usize = registrar_settings::declared::REGISTRAR_LONG_WORK_BYTES.kind.default;
 
+/// Longest text whose parsed form is small enough for several requests to hold one each.
+pub const MODERATE_BYTES: usize = 256 << 10;
+
 /// The steps of a check that take about as long as [`LIGHT_BYTES`] of text.
 const LIGHT_STEPS: u64 = 20_000;
 
@@ -20,6 +23,12 @@ pub trait Scheduler: Send + Sync + fmt::Debug {
     /// Completes when the request may start long work. `held` is about how many bytes the request holds until then;
     /// `usize::MAX` if that is unknown.
     fn admit(&self, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>>;
+
+    /// Completes when the request may make a list, a search or a web UI page. These wait for the table many times, so no
+    /// serializer should queue behind them.
+    fn admit_browsing(&self) -> Pin<Box<dyn Future<Output = ()> + Send>> {
+        self.admit(usize::MAX)
+    }
 
     /// Completes when the request no longer keeps another one from long work.
     fn leave(&self) -> Pin<Box<dyn Future<Output = ()> + Send>>;
@@ -46,9 +55,17 @@ impl Registry {
         LIGHT_STEPS.saturating_mul(self.settings.long_work_bytes as u64) / LIGHT_BYTES as u64
     }
 
-    /// Waits until the request may start long work. A read calls this before it reads the table, since it may be restarted.
+    /// Waits until the request may compute for long on texts for which it has called [`Registry::admit`].
     pub(crate) async fn admit_long(&self) {
-        self.admit_holding(usize::MAX).await;
+        self.admit_holding(LIGHT_BYTES).await;
+    }
+
+    /// Waits until the request may make a list, a search or a web UI page. Call it early, since a read that has to wait is
+    /// restarted.
+    pub async fn admit_browsing(&self) {
+        if let Some(scheduler) = &self.scheduler {
+            self.store.untimed(scheduler.admit_browsing()).await;
+        }
     }
 
     /// Waits until the request, which holds about `held` bytes, may start long work.

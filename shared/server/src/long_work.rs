@@ -5,6 +5,12 @@
 //! it stops there, waits for a place, and goes on in another runtime. Before a request waits for another request
 //! ([`Scheduler::leave`]), it gives up its place and moves back: the other request may need the place.
 //!
+//! A place bounds memory, and reserves no thread: while its request waits for the table, the threads work for the others. Each
+//! [`Lane`] has places of its own. For example, while one list waits for the table and seven more queue behind it, a consumer's
+//! fetch of a schema of 45 KB takes a free place of another lane and is answered at once.
+//!
+//! A request only moves to a higher lane, or gives up all its places. So no two requests can wait for each other's place.
+//!
 //! Every connection may have a read in the queue, so the bytes that these reads hold are bounded. A read for which there is no
 //! room drops what it has read, and is restarted when it has a place.
 //!
@@ -17,7 +23,7 @@ use http_body_util::Full;
 use hyper::Response;
 use hyper::body::Bytes;
 use registrar_http::Transport;
-use registrar_registry::Scheduler;
+use registrar_registry::{MODERATE_BYTES, Scheduler};
 use std::cell::RefCell;
 use std::future::poll_fn;
 use std::io;
@@ -25,25 +31,46 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Poll, Waker};
 use tokio::runtime::{Builder, Runtime};
-use tokio::sync::Semaphore;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 use tokio::task::JoinHandle;
 
-/// The kind of a thread.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum ThreadKind {
-    /// For requests that do not compute for long.
+/// The places of [`Lane::Moderate`] for each thread: this many for requests with a body, and as many for those without.
+const MODERATE_PLACES: usize = 4;
+
+/// Where a request runs. A place in one lane also permits the long work of the lanes before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Lane {
+    /// On the thread that it arrived on, without a place.
     Light,
-    /// For requests that compute for long.
-    Heavy,
+    /// Work on texts of up to [`MODERATE_BYTES`], which covers nearly all schemas of serializers.
+    Moderate,
+    /// Lists, searches and web UI pages.
+    Browsing,
+    /// Work on larger texts.
+    Large,
+}
+
+impl Lane {
+    fn satisfies(self, wanted: Self) -> bool {
+        if wanted == Self::Light { self == Self::Light } else { self >= wanted }
+    }
+}
+
+/// A request's wish to change its lane.
+#[derive(Clone, Copy)]
+struct LaneChange {
+    to: Lane,
+    /// The bytes that the request holds while it waits.
+    held: usize,
 }
 
 /// What the parts of a request ask for during one poll.
 struct Polled {
-    here: ThreadKind,
+    here: Lane,
     /// The parts that ask to move. A combinator such as `buffered` polls a part again only after its waker was called.
     movers: Vec<Waker>,
-    /// The bytes that these parts hold.
-    held: usize,
+    /// The highest lane that these parts ask for, and the sum of their bytes.
+    change: LaneChange,
 }
 
 thread_local! {
@@ -57,22 +84,27 @@ pub(crate) struct ThreadScheduler;
 
 impl Scheduler for ThreadScheduler {
     fn admit(&self, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
-        on(ThreadKind::Heavy, held)
+        on(if held <= MODERATE_BYTES { Lane::Moderate } else { Lane::Large }, held)
+    }
+
+    fn admit_browsing(&self) -> Pin<Box<dyn Future<Output = ()> + Send>> {
+        on(Lane::Browsing, usize::MAX)
     }
 
     fn leave(&self) -> Pin<Box<dyn Future<Output = ()> + Send>> {
-        on(ThreadKind::Light, 0)
+        on(Lane::Light, 0)
     }
 }
 
-/// Completes on the wanted kind of thread. On the other kind it leaves its waker for [`stay`], which moves the request.
+/// Completes in a lane that satisfies the wanted one. Elsewhere it leaves its waker for [`stay`], which moves the request.
 /// Outside of a request it completes at once, since nothing would move it.
-fn on(wanted: ThreadKind, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
+fn on(wanted: Lane, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
     Box::pin(poll_fn(move |context| {
         POLLED.with_borrow_mut(|polled| match polled {
-            Some(polled) if polled.here != wanted => {
+            Some(polled) if !polled.here.satisfies(wanted) => {
                 polled.movers.push(context.waker().clone());
-                polled.held = polled.held.saturating_add(held);
+                polled.change.to = polled.change.to.max(wanted);
+                polled.change.held = polled.change.held.saturating_add(held);
                 Poll::Pending
             }
             _ => Poll::Ready(()),
@@ -87,12 +119,17 @@ pub(crate) type Work = Pin<Box<dyn Future<Output = Response<Full<Bytes>>> + Send
 #[derive(Debug)]
 pub(crate) struct LongWork {
     heavy: Option<Runtime>,
-    /// One place for each thread. A request has it from its move until it is answered or leaves, because it holds memory all
-    /// that time.
-    places: Arc<Semaphore>,
+    /// The places of [`Lane::Moderate`] for requests without a body, so that consumers do not queue behind checks.
+    moderate_reads: Arc<Semaphore>,
+    /// The places of [`Lane::Moderate`] for requests with a body.
+    moderate_bodies: Arc<Semaphore>,
+    /// The places of [`Lane::Browsing`], one for each thread.
+    browsing: Arc<Semaphore>,
+    /// The places of [`Lane::Large`], one for each thread.
+    large: Arc<Semaphore>,
     /// Permits of the requests with a body that run on the light threads.
     running: Semaphore,
-    /// Permits of the requests that wait for a place. While no `waiting` permit is free, a request keeps its `running` permit,
+    /// Permits of those that wait for their first place. While no `waiting` permit is free, a request keeps its `running` permit,
     /// so that no new one begins.
     waiting: Semaphore,
     /// A permit for each byte that reads may hold while they wait for a place.
@@ -112,7 +149,10 @@ impl LongWork {
         let running = limits.max_running.min(Semaphore::MAX_PERMITS);
         Ok(Self {
             heavy: Some(heavy),
-            places: Arc::new(Semaphore::new(threads)),
+            moderate_reads: Arc::new(Semaphore::new(MODERATE_PLACES * threads)),
+            moderate_bodies: Arc::new(Semaphore::new(MODERATE_PLACES * threads)),
+            browsing: Arc::new(Semaphore::new(threads)),
+            large: Arc::new(Semaphore::new(threads)),
             running: Semaphore::new(running),
             waiting: Semaphore::new(running),
             read_bytes: Semaphore::new(read_bytes.min(Semaphore::MAX_PERMITS)),
@@ -127,64 +167,92 @@ impl LongWork {
         mut restarted: Option<Work>,
         has_body: bool,
     ) -> Option<Response<Full<Bytes>>> {
+        let mut lane = Lane::Light;
+        let mut places = Vec::new();
         loop {
-            let running = if has_body { self.running.acquire().await.ok() } else { None };
-            let held;
-            (work, held) = match stay(work, ThreadKind::Light).await {
-                StayEnd::Answered(answer) => return Some(answer),
-                StayEnd::Left(work, held) => (work, held),
-            };
-            let place = if let Ok(place) = Arc::clone(&self.places).try_acquire_owned() {
-                drop(running);
-                place
+            let running = if has_body && lane == Lane::Light { self.running.acquire().await.ok() } else { None };
+            let end;
+            if lane == Lane::Light {
+                end = stay(work, lane).await;
             } else {
-                let room =
-                    restarted.as_ref().and_then(|_| self.read_bytes.try_acquire_many(held.try_into().ok()?).ok());
-                if room.is_none() {
-                    work = restarted.take().unwrap_or(work);
-                }
-                let _waiting = self.waiting.acquire().await;
-                drop(running);
-                Arc::clone(&self.places).acquire_owned().await.ok()?
-            };
-            let task = self.heavy.as_ref()?.spawn(async move {
-                let stayed = stay(work, ThreadKind::Heavy).await;
-                drop(place);
-                stayed
-            });
-            work = match Running(task).await? {
+                // The task owns the places, because it may still be computing when the client has gone.
+                let task = self.heavy.as_ref()?.spawn(async move { (stay(work, lane).await, places) });
+                (end, places) = Running(task).await?;
+            }
+            let change;
+            (work, change) = match end {
                 StayEnd::Answered(answer) => return Some(answer),
-                StayEnd::Left(work, _) => work,
+                StayEnd::Left(work, change) => (work, change),
             };
+            lane = change.to;
+            // On the way to the large lane, the old place covers what the request has parsed. A page parses nothing large before
+            // it is in the browsing lane, and must not keep a serializer's place while it queues.
+            if lane != Lane::Large {
+                places.clear();
+            }
+            let Some(free) = self.places_of(lane, has_body) else { continue };
+            if let Ok(place) = Arc::clone(free).try_acquire_owned() {
+                places.push(place);
+                continue;
+            }
+            let may_restart = places.is_empty() && restarted.is_some();
+            let room = if may_restart { self.room_for(change.held) } else { None };
+            if may_restart && room.is_none() {
+                work = restarted.take().unwrap_or(work);
+            }
+            places.push(self.queue_for(free, running).await?);
         }
+    }
+
+    fn places_of(&self, lane: Lane, has_body: bool) -> Option<&Arc<Semaphore>> {
+        match lane {
+            Lane::Light => None,
+            Lane::Moderate if has_body => Some(&self.moderate_bodies),
+            Lane::Moderate => Some(&self.moderate_reads),
+            Lane::Browsing => Some(&self.browsing),
+            Lane::Large => Some(&self.large),
+        }
+    }
+
+    fn room_for(&self, bytes: usize) -> Option<SemaphorePermit<'_>> {
+        self.read_bytes.try_acquire_many(bytes.try_into().ok()?).ok()
+    }
+
+    async fn queue_for(
+        &self,
+        places: &Arc<Semaphore>,
+        running: Option<SemaphorePermit<'_>>,
+    ) -> Option<OwnedSemaphorePermit> {
+        let _waiting = if running.is_some() { self.waiting.acquire().await.ok() } else { None };
+        drop(running);
+        Arc::clone(places).acquire_owned().await.ok()
     }
 }
 
-/// The end of a request's stay on one kind of thread.
+/// The end of a request's stay in one lane.
 enum StayEnd {
     Answered(Response<Full<Bytes>>),
-    /// The request, and the bytes that it holds.
-    Left(Work, usize),
+    Left(Work, LaneChange),
 }
 
-/// Polls a request on this kind of thread until it is answered or asks to move.
-async fn stay(mut work: Work, here: ThreadKind) -> StayEnd {
+/// Polls a request in this lane until it is answered or asks to move.
+async fn stay(mut work: Work, here: Lane) -> StayEnd {
     let end = poll_fn(|context| {
-        POLLED.set(Some(Polled { here, movers: Vec::new(), held: 0 }));
+        POLLED.set(Some(Polled { here, movers: Vec::new(), change: LaneChange { to: Lane::Light, held: 0 } }));
         let answer = work.as_mut().poll(context);
         match (answer, POLLED.take()) {
             (Poll::Ready(answer), _) => Poll::Ready(Ok(answer)),
-            (Poll::Pending, Some(Polled { movers, held, .. })) if !movers.is_empty() => {
+            (Poll::Pending, Some(Polled { movers, change, .. })) if !movers.is_empty() => {
                 // Nothing polls the request until it has moved, and then these parts are due.
                 movers.into_iter().for_each(Waker::wake);
-                Poll::Ready(Err(held))
+                Poll::Ready(Err(change))
             }
             (Poll::Pending, _) => Poll::Pending,
         }
     });
     match end.await {
         Ok(answer) => StayEnd::Answered(answer),
-        Err(held) => StayEnd::Left(work, held),
+        Err(change) => StayEnd::Left(work, change),
     }
 }
 

@@ -22,7 +22,7 @@ impl<'a> PolicyFilter<'a> {
     pub(crate) async fn new(registry: &'a Registry, window: &Window) -> Self {
         let left = registry.enforced().and_then(|permissions| permissions.own.as_ref()).map(|_| CANDIDATES);
         if left.is_some() {
-            registry.admit_long().await;
+            registry.admit_browsing().await;
         }
         Self { registry, left, continues: window.after.is_some() }
     }

@@ -2,7 +2,7 @@
 
 use super::AT_A_TIME;
 use crate::retry::Stop;
-use crate::{Registry, RegistryError, VersionOptions, VersionedSchema};
+use crate::{MODERATE_BYTES, Registry, RegistryError, VersionOptions, VersionedSchema};
 use futures_util::future::try_join;
 use registrar_model::Subject;
 use registrar_store::{Head, ProtocolStep, VersionRow};
@@ -99,8 +99,8 @@ impl Registry {
             return Err(self.no_schema(subject, &head, options.deleted).await);
         }
         if rows.iter().filter(|row| !row.is_whole()).count() > AT_A_TIME {
-            // A row has at most 2 KB of content.
-            self.admit_holding(rows.len() * (size_of::<VersionRow>() + 2_048)).await;
+            // A row has at most 2 KB of content. The other contents may be large, and all are held at once.
+            self.admit_holding(MODERATE_BYTES + rows.len() * (size_of::<VersionRow>() + 2_048)).await;
         }
         self.fill_contents(rows.iter_mut().map(|row| (subject.context().clone(), row))).await?;
         let properties: BTreeMap<&str, &str> = properties.iter().map(|(key, value)| (&**key, &**value)).collect();

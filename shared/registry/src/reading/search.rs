@@ -71,7 +71,7 @@ impl Registry {
     /// it may be short or empty and have a next one.
     pub async fn search_versions(&self, query: &SearchQuery) -> Result<Paged<FoundVersion>, RegistryError> {
         // The sizes of the candidates are not known before.
-        self.admit_long().await;
+        self.admit_browsing().await;
         let (contexts, has_all_hints) = try_join(self.searched_contexts(query), self.store.has_all_hints()).await?;
         let mut page =
             SearchPage { registry: self, query, found: Collector::new(&query.window), effort: 0, has_all_hints };

@@ -3,8 +3,15 @@
 use super::*;
 use futures_util::future::{join, join_all};
 use futures_util::{StreamExt, stream};
+use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::time::Duration;
 use tokio::sync::oneshot;
+
+const LARGE: usize = MODERATE_BYTES + 1;
+
+async fn all_moderate_places(places: &Arc<Semaphore>) -> OwnedSemaphorePermit {
+    Arc::clone(places).acquire_many_owned(MODERATE_PLACES.try_into().unwrap()).await.unwrap()
+}
 
 fn thread_name() -> String {
     std::thread::current().name().unwrap_or_default().to_owned()
@@ -30,8 +37,8 @@ async fn a_request_moves_when_it_asks_to() {
     }
     assert_ne!(at_first.await.unwrap(), "heavy");
     // The future is dropped here, and its place is free again.
-    let place = Arc::clone(&threads.places).acquire_owned().await;
-    assert!(place.is_ok());
+    let place = all_moderate_places(&threads.moderate_bodies).await;
+    assert_eq!(place.num_permits(), MODERATE_PLACES);
     assert_eq!(threads.running.available_permits(), Transport::default().max_running);
 }
 
@@ -48,12 +55,12 @@ async fn a_request_that_waits_for_another_leaves_its_place() {
     // The second request has the only place, and waits for the first request, which needs that place.
     let first: Work = Box::pin(async move {
         second_parsed.await.unwrap();
-        ThreadScheduler.admit(1).await;
+        ThreadScheduler.admit(LARGE).await;
         done.send(thread_name()).unwrap();
         Response::default()
     });
     let second: Work = Box::pin(async move {
-        ThreadScheduler.admit(1).await;
+        ThreadScheduler.admit(LARGE).await;
         parsed.send(()).unwrap();
         ThreadScheduler.leave().await;
         assert_eq!(first_done.await.unwrap(), "heavy");
@@ -69,7 +76,7 @@ async fn a_request_that_waits_for_another_leaves_its_place() {
 #[tokio::test]
 async fn a_restarted_request_holds_nothing_while_it_waits() {
     let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
-    let place = Arc::clone(&threads.places).acquire_owned().await.unwrap();
+    let place = all_moderate_places(&threads.moderate_reads).await;
     let held = Arc::new(());
     let (holder, seen) = (Arc::clone(&held), Arc::clone(&held));
     let first: Work = Box::pin(async move {
@@ -104,7 +111,7 @@ async fn a_read_is_restarted_only_if_it_waits_without_room() {
         threads.run(first, Some(again), false).await.unwrap().status() == 205
     };
     assert!(!is_restarted(usize::MAX).await, "a place is free");
-    let place = Arc::clone(&threads.places).acquire_owned().await.unwrap();
+    let place = all_moderate_places(&threads.moderate_reads).await;
     let queued = tokio::join!(is_restarted(60), is_restarted(41), is_restarted(40), async { drop(place) });
     assert_eq!(queued, (false, true, false, ()));
     assert_eq!(threads.read_bytes.available_permits(), 100);
@@ -149,4 +156,63 @@ async fn parts_that_want_different_threads_all_end() {
 fn work_outside_of_a_request_goes_on_where_it_is() {
     use futures_util::FutureExt;
     assert_eq!(ThreadScheduler.admit(usize::MAX).now_or_never(), Some(()));
+}
+
+/// Runs a request that passes through these lanes, and then does the `rest`.
+async fn through(
+    threads: &LongWork,
+    lanes: Vec<Lane>,
+    has_body: bool,
+    rest: impl Future<Output = ()> + Send + 'static,
+) {
+    let work = Box::pin(async move {
+        for lane in lanes {
+            on(lane, 1).await;
+        }
+        rest.await;
+        Response::default()
+    });
+    let answer = tokio::time::timeout(Duration::from_mins(1), threads.run(work, None, has_body)).await;
+    assert!(answer.expect("the request hangs").is_some());
+}
+
+#[tokio::test]
+async fn a_serializer_does_not_queue_behind_requests_that_wait_for_the_table() {
+    use Lane::{Browsing, Large, Moderate};
+    for (others, have_bodies, serializer, has_body) in [
+        (vec![Browsing], false, Moderate, false),
+        (vec![Browsing], false, Moderate, true),
+        (vec![Browsing], false, Large, false),
+        (vec![Moderate, Browsing], false, Moderate, false),
+        (vec![Moderate, Browsing], true, Moderate, true),
+        (vec![Browsing, Large], false, Moderate, true),
+        (vec![Moderate, Large], true, Moderate, false),
+    ] {
+        let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+        let waiting =
+            join_all((0..100).map(|_| through(&threads, others.clone(), have_bodies, std::future::pending())));
+        tokio::select! {
+            biased;
+            _ = waiting => panic!("the table never answers"),
+            () = through(&threads, vec![serializer], has_body, async {}) => {}
+        }
+    }
+}
+
+#[tokio::test]
+async fn requests_end_in_every_order_of_lanes_and_large_ones_never_overlap() {
+    let lanes = [Lane::Light, Lane::Moderate, Lane::Browsing, Lane::Large];
+    let threads = LongWork::new(&Transport { heavy_threads: 1, max_running: 2, ..Transport::default() }, 0).unwrap();
+    let holders = Arc::new(AtomicUsize::new(0));
+    let request = |number: usize| {
+        let holders = Arc::clone(&holders);
+        let order = vec![lanes[number / 2 % 4], lanes[number / 8 % 4], lanes[number / 32 % 4]];
+        through(&threads, order, number % 2 == 1, async move {
+            ThreadScheduler.admit(LARGE).await;
+            assert_eq!(holders.fetch_add(1, SeqCst), 0);
+            tokio::time::sleep(Duration::from_millis(1)).await;
+            holders.fetch_sub(1, SeqCst);
+        })
+    };
+    join_all((0..128).map(request)).await;
 }

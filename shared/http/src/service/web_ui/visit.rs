@@ -87,9 +87,15 @@ impl<'a> Visit<'a> {
         self.registry.store().runtime().clock.now()
     }
 
-    /// As [`Registry::admit`].
+    /// As [`Registry::admit`], but the page queues with other pages and not with serializers. `usize::MAX` stands for long work
+    /// on texts that were admitted before.
     pub async fn admit(&self, bytes: usize) {
-        self.registry.admit(bytes).await;
+        if bytes > self.settings().long_work_bytes {
+            self.registry.admit_browsing().await;
+        }
+        if bytes != usize::MAX {
+            self.registry.admit(bytes).await;
+        }
     }
 
     /// The same visit, whose calls mean exactly the subjects that they name.
