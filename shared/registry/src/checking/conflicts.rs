@@ -3,13 +3,16 @@
 use super::compare::{Conflict, Rules};
 use crate::protocol::EffectiveConfig;
 use crate::reading::{AT_A_TIME, no_content};
-use crate::schema::Candidate;
+use crate::schema::{Candidate, ReferenceCache};
 use crate::{Registry, RegistryError};
 use registrar_formats::Budget;
 use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
 use registrar_model::{Level, SchemaContent, Subject};
 use registrar_settings::declared::REGISTRAR_COMPATIBILITY_ADVICE;
 use registrar_store::VersionRow;
+
+/// The references of this many versions are read together.
+const PREFETCHED_VERSIONS: usize = 64;
 
 impl Registry {
     /// Why `candidate` may not follow `earlier_versions` (oldest first); without messages if it may. Only a transitive level
@@ -64,15 +67,21 @@ impl Registry {
         let mut budget = Budget::new(self.settings.max_check_steps);
         let mut newest = earlier_versions.split_off(earlier_versions.len() - checked);
         newest.reverse();
-        // A few at a time: contents may be large.
-        for rows in newest.chunks_mut(AT_A_TIME) {
-            self.fill_contents(rows.iter_mut().map(|row| (subject.context().clone(), row))).await?;
-            for row in rows {
-                let found = self.check_earlier_version(subject, candidate, row, config, &mut budget).await?;
-                if !found.messages.is_empty() {
-                    return Ok(found);
+        let mut references = ReferenceCache::default();
+        for group in newest.chunks_mut(PREFETCHED_VERSIONS) {
+            self.prefetch_references(group, &mut references).await?;
+            // A few at a time: contents may be large.
+            for rows in group.chunks_mut(AT_A_TIME) {
+                self.fill_contents(rows.iter_mut().map(|row| (subject.context().clone(), row))).await?;
+                for row in rows {
+                    let conflict = self
+                        .check_earlier_version(subject, candidate, row, config, &mut budget, &mut references)
+                        .await?;
+                    if !conflict.messages.is_empty() {
+                        return Ok(conflict);
+                    }
+                    row.content = None;
                 }
-                row.content = None;
             }
         }
         Ok(Conflict::default())
@@ -85,6 +94,7 @@ impl Registry {
         row: &VersionRow,
         config: &EffectiveConfig,
         budget: &mut Budget,
+        references: &mut ReferenceCache,
     ) -> Result<Conflict, RegistryError> {
         if config.level == Level::None {
             return Ok(Conflict::default());
@@ -94,7 +104,7 @@ impl Registry {
             let messages = vec!["Incompatible because of different schema type".to_owned()];
             return Ok(Conflict { messages, ..Conflict::default() });
         }
-        let stored = self.stored(subject.context(), content).await?;
+        let stored = self.stored_with(subject.context(), content, references).await?;
         let comparison = candidate.form.comparison(&stored.form, config.level, config.policy);
         if let Some(steps) = comparison.and_then(|key| self.schemas.compatible.get(&key)) {
             // Spent all the same, so that no answer depends on the cache.

@@ -42,7 +42,7 @@ impl Registry {
     /// Schemas sorted by subject and version, filtered, then paged. Subjects after the window are not read.
     pub async fn schemas(&self, query: &SchemasQuery) -> Result<Paged<ListedSchema>, RegistryError> {
         // The size of the list is not known before, so such lists are made one at a time.
-        self.admit_long().await;
+        self.admit_browsing().await;
         match Box::pin(self.page(query, LockedContents::Fail)).await {
             Err(RegistryError::Store(StoreError::Locked(_))) => {
                 Box::pin(self.page(query, LockedContents::LeaveOut)).await
@@ -133,8 +133,12 @@ impl Registry {
         }
         // The subject of the cursor may have no further version.
         let mut spare = usize::from(query.window.after.is_some());
+        let wanted_at_first = page.wanted();
+        let mut read = 0;
         while page.wanted() > 0 {
-            let next = subjects.take(page.wanted().saturating_add(spare).min(MAX_READS)).await?;
+            let most = subjects_to_read(read, wanted_at_first - page.wanted(), page.wanted());
+            let next = subjects.take(page.wanted().saturating_add(spare).min(most)).await?;
+            read += next.len();
             if next.is_empty() {
                 break;
             }
@@ -200,6 +204,12 @@ impl Registry {
         }
         Ok(readable)
     }
+}
+
+/// The most heads to read in the next round trip, if `read` subjects had `entries` entries and `wanted` more are needed. The
+/// estimate keeps a page from paying for subjects that lie after it.
+fn subjects_to_read(read: usize, entries: usize, wanted: usize) -> usize {
+    (wanted.saturating_mul(read) / entries.max(1)).clamp(MAX_READS, SIDE_BY_SIDE * MAX_READS)
 }
 
 /// How many of the subjects to read side by side for `wanted` entries.

@@ -2,6 +2,7 @@
 //! the subject has, also if the caller spells it differently. Nothing here writes.
 
 use crate::schema::Normalize;
+use crate::schema::ReferenceCache;
 use crate::{LookupOptions, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest, VersionedSchema};
 use registrar_access::{Action, Resource, Role};
 use registrar_formats::Strictness;
@@ -92,6 +93,7 @@ impl Registry {
         let sent = self.incoming(subject, request).await?.parse(Strictness::Existing)?;
         let (_, mut rows) = self.rows(subject, false).await?;
         rows.retain(|row| !row.state.is_disabled());
+        let mut references = ReferenceCache::default();
         for listed in rows.iter().rev().take(MAX_COMPARED) {
             // A listed row lacks its content.
             let (row, _) = self.addressed_row(subject, VersionSpec::Number(listed.version), true).await?;
@@ -100,7 +102,7 @@ impl Registry {
             if content.schema_type == SchemaType::Json && content.references != sent.content.references {
                 continue;
             }
-            let stored = self.stored(subject.context(), &content).await?;
+            let stored = self.stored_with(subject.context(), &content, &mut references).await?;
             if stored.is_readable && likeness(sent.schema()?, &stored.schema()?) != Likeness::Different {
                 return self.versioned(subject, row, false, format).await.map(Some);
             }

@@ -2,6 +2,7 @@
 
 use crate::access::PolicyFilter;
 use crate::protocol::MOST_PINS;
+use crate::registry::SIDE_BY_SIDE;
 use crate::window::Collector;
 use crate::{Paged, Registry, RegistryError, Window};
 use registrar_model::{ContextName, SchemaId, Subject, VersionSpec};
@@ -34,6 +35,10 @@ impl Registry {
         let mut limit = page.wanted().min(MOST_PINS);
         let mut judged = None;
         'pages: while page.wanted() > 0 {
+            if limit > MOST_PINS {
+                self.admit_browsing().await;
+            }
+            let mut listed_ids = 0;
             let referrers = self.referrers(&target, Some(version), after.clone(), limit).await?;
             for referrer in &referrers {
                 let key = &referrer.pin.key;
@@ -47,11 +52,15 @@ impl Registry {
                 if after.as_ref() < Some(key) && referrer.counts(deleted) && policy_filter.passes(&referrer.pin.subject)
                 {
                     page.push((key.context.clone(), key.id));
+                    listed_ids += 1;
                     after = Some(past(&key.context, key.id));
                 }
             }
             let Some(last) = referrers.last().filter(|_| referrers.len() >= limit) else { break };
-            (after, limit) = (after.max(Some(last.pin.key.clone())), MOST_PINS.min(2 * limit));
+            after = after.max(Some(last.pin.key.clone()));
+            // The reads grow with the ids that they find, since further pins of a listed id would be read in vain.
+            let expected = page.wanted().min(SIDE_BY_SIDE * listed_ids);
+            limit = expected.clamp(MOST_PINS.min(2 * limit), SIDE_BY_SIDE * MOST_PINS);
         }
         Ok(page.finish(|(context, id)| (Subject::new(context.clone(), ""), id.get())).map(|(_, id)| id))
     }

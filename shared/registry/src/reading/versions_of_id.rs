@@ -2,6 +2,7 @@
 
 use super::schema_by_id::IdScope;
 use crate::access::PolicyFilter;
+use crate::registry::SIDE_BY_SIDE;
 use crate::retry::{Stop, confirm};
 use crate::window::Collector;
 use crate::{IdQuery, Paged, Registry, RegistryError, Window};
@@ -11,7 +12,9 @@ use registrar_store::table::limits::MAX_READS;
 use registrar_store::{Key, ProtocolStep, Usage, Users};
 
 /// The heads and rows of this many users are one read.
-const MOST_USERS: usize = MAX_READS / 2;
+const BATCH_USERS: usize = MAX_READS / 2;
+/// This many users are read in one round trip.
+const MOST_USERS: usize = SIDE_BY_SIDE * BATCH_USERS;
 
 impl Registry {
     /// The subjects with a version that has this id, sorted.
@@ -77,7 +80,11 @@ impl Registry {
             confirm(window.after.is_some() || among != [NamePattern::ALL])?;
         }
         while !next.is_empty() {
-            let more = MOST_USERS.min(2 * next.len());
+            if next.len() > BATCH_USERS {
+                self.admit_browsing().await;
+            }
+            // Among many deleted users, a page that lacks one entry must not read them one by one.
+            let least = BATCH_USERS.min(2 * next.len());
             next.retain(|usage| {
                 let is_seen = page.stop.is_none() && policy_filter.passes(&usage.subject);
                 if policy_filter.is_spent() {
@@ -86,6 +93,7 @@ impl Registry {
                 is_seen
             });
             self.collect_users(id, next, deleted, &mut page).await?;
+            let more = page.wanted().clamp(least, MOST_USERS);
             next = users.take(&self.store, if page.wanted() > 0 && page.stop.is_none() { more } else { 0 }).await?;
         }
         Ok(page.finish(|(subject, _)| (subject.clone(), 0)))

@@ -1,6 +1,6 @@
 //! A schema with the texts of all that it refers to, as a codec needs it.
 
-use crate::schema::broken;
+use crate::schema::{ReferenceCache, broken};
 use crate::{Forbidden, IdQuery, Registry, RegistryError, VersionOptions};
 use registrar_access::{Action, Resource};
 use registrar_formats::NamedText;
@@ -64,7 +64,9 @@ impl Registry {
         content: SchemaContent,
     ) -> Result<WholeSchema, RegistryError> {
         let refusal = |details| broken(context, &content, details);
-        let (referenced, is_readable) = Box::pin(self.texts_of(context, &content.references, refusal)).await?;
+        let mut cache = ReferenceCache::default();
+        let (referenced, is_readable) =
+            Box::pin(self.texts_of(context, &content.references, &mut cache, refusal)).await?;
         if !is_readable {
             return Err(RegistryError::Forbidden(Forbidden {
                 action: Action::ReadSubject,

@@ -1,5 +1,6 @@
 //! References of a schema: from what a client wrote to texts a parser can use (rest-api.md §6.9).
 
+use super::reference_cache::ReferenceCache;
 use crate::retry::{Stop, confirm};
 use crate::{Limit, PendingSchema, ReferenceRequest, Registry, RegistryError};
 use registrar_access::Action;
@@ -46,7 +47,7 @@ pub(crate) struct FoundTarget {
 
 /// Why references do not resolve.
 #[derive(Debug)]
-enum Unresolved {
+pub(super) enum Unresolved {
     /// A reference has no target; the text of the refusal.
     Missing(String),
     /// More than the settings allow, or the table failed.
@@ -135,6 +136,8 @@ struct Known {
     latest: Vec<FoundLatest>,
     /// Whether the references are those of a stored schema. In a request, a hidden target counts as missing.
     is_stored: bool,
+    /// What was read for other stored schemas. A row moves from here to `rows` when it is reached.
+    cache: ReferenceCache,
 }
 
 impl Known {
@@ -155,8 +158,8 @@ impl Known {
 }
 
 /// A version that was read, and its state by its head.
-struct KnownRow {
-    row: VersionRow,
+pub(super) struct KnownRow {
+    pub(super) row: VersionRow,
     live: bool,
     strong: bool,
     deleted_through: u64,
@@ -210,7 +213,7 @@ impl Registry {
         known: &mut Known,
     ) -> Result<(), Unresolved> {
         self.resolve_latest(referrer, references, known).await?;
-        self.read_closure(referrer, references, known).await
+        self.read_closure(pointers(referrer, references), known).await
     }
 
     fn resolved(
@@ -254,14 +257,27 @@ impl Registry {
         &self,
         referrer: &ContextName,
         references: &[Reference],
+        cache: &mut ReferenceCache,
         refusal: impl Fn(String) -> RegistryError,
     ) -> Result<(Vec<NamedText>, bool), RegistryError> {
-        let mut known = Known { is_stored: true, ..Known::default() };
-        let read = self.read_closure(referrer, references, &mut known).await;
-        let texts = read
-            .and_then(|()| self.in_order(referrer, references, &known))
-            .map_err(|error| error.or_missing(refusal))?;
-        Ok((texts, known.rows.keys().all(|(subject, _)| self.sees(subject))))
+        let mut known = Known { is_stored: true, cache: std::mem::take(cache), ..Known::default() };
+        let read = self.read_closure(pointers(referrer, references), &mut known).await;
+        let texts = read.and_then(|()| self.in_order(referrer, references, &known));
+        let is_readable = known.rows.keys().all(|(subject, _)| self.sees(subject));
+        *cache = known.cache.with(known.rows, self.settings.max_referenced_bytes);
+        Ok((texts.map_err(|error| error.or_missing(refusal))?, is_readable))
+    }
+
+    /// Reads stored versions, and all that they refer to, into the cache.
+    pub(super) async fn read_into_cache(
+        &self,
+        targets: BTreeSet<(Subject, Version)>,
+        cache: &mut ReferenceCache,
+    ) -> Result<(), Unresolved> {
+        let mut known = Known { is_stored: true, cache: std::mem::take(cache), ..Known::default() };
+        let read = self.read_closure(targets, &mut known).await;
+        *cache = known.cache.with(known.rows, self.settings.max_referenced_bytes);
+        read
     }
 
     fn may_refer_to(&self, subject: &Subject) -> bool {
@@ -294,24 +310,22 @@ impl Registry {
         Ok(())
     }
 
+    /// The frontier is sorted, so that of several versions that are missing the same one is named every time.
     async fn read_closure(
         &self,
-        referrer: &ContextName,
-        references: &[Reference],
+        mut frontier: BTreeSet<(Subject, Version)>,
         known: &mut Known,
     ) -> Result<(), Unresolved> {
-        // In order, so that of several that are missing the same one is named every time.
-        let mut frontier: BTreeSet<(Subject, Version)> = pointers(referrer, references);
         let mut left = self.settings.max_referenced_bytes;
         while !frontier.is_empty() {
             if known.rows.len() + known.pending.len() + frontier.len() > self.settings.max_reference_closure {
                 return Err(Limit::ReferenceClosure(self.settings.max_reference_closure).into());
             }
+            let mut rows = known.cache.take(&mut frontier);
             let keys = frontier
                 .iter()
                 .flat_map(|(subject, version)| [Key::Head(subject.clone()), Key::Version(subject.clone(), *version)]);
             let fetched = self.store.fetch(keys).await?;
-            let mut rows = Vec::new();
             for (subject, version) in std::mem::take(&mut frontier) {
                 let head: Head = fetched.head(&subject)?;
                 let pending =

@@ -2,6 +2,7 @@
 
 use super::cache::{Form, Source};
 use super::incoming_schema::unparsable;
+use super::reference_cache::ReferenceCache;
 use crate::error::Posted;
 use crate::{Forbidden, Registry, RegistryError};
 use registrar_access::Action;
@@ -25,10 +26,22 @@ impl Registry {
         context: &'a ContextName,
         content: &'a SchemaContent,
     ) -> Result<Stored<'a>, RegistryError> {
-        let (mut texts, mut is_readable) = (Vec::new(), true);
+        self.stored_with(context, content, &mut ReferenceCache::default()).await
+    }
+
+    /// As [`Registry::stored`], for one of several versions. What they share is read once.
+    pub(crate) async fn stored_with<'a>(
+        &self,
+        context: &'a ContextName,
+        content: &'a SchemaContent,
+        cache: &mut ReferenceCache,
+    ) -> Result<Stored<'a>, RegistryError> {
+        let mut texts = Vec::new();
+        let mut is_readable = true;
         if !content.references.is_empty() {
             let refusal = |details| broken(context, content, details);
-            (texts, is_readable) = Box::pin(self.texts_of(context, &content.references, refusal)).await?;
+            (texts, is_readable) = Box::pin(self.texts_of(context, &content.references, cache, refusal)).await?;
+            self.admit(cache.content_bytes()).await;
         }
         self.admit_content(content, texts.iter().map(|other| other.text.len()).sum::<usize>()).await;
         let source = Source::new(content.clone(), texts, Arc::clone(&self.schemas));

@@ -2,6 +2,7 @@
 
 use super::candidate::Candidate;
 use super::incoming_schema::IncomingSchema;
+use super::reference_cache::ReferenceCache;
 use crate::protocol::SubjectState;
 use crate::{Registry, RegistryError};
 
@@ -32,12 +33,13 @@ impl Registry {
         if self.store.fingerprint(context, candidate.keys.hash).await?.is_some() {
             return Ok(true);
         }
+        let mut references = ReferenceCache::default();
         for mut row in self.store.versions(&state.subject).await?.into_iter().rev() {
             self.fill_contents([(context.clone(), &mut row)]).await?;
             let Some(content) = row.content.filter(|old| old.schema_type == candidate.content.schema_type) else {
                 continue;
             };
-            match self.stored(context, &content).await.and_then(|stored| stored.schema()) {
+            match self.stored_with(context, &content, &mut references).await.and_then(|stored| stored.schema()) {
                 Ok(schema) if schema.is_only_tolerated(false) => return Ok(true),
                 // An import may have stored a text that cannot be read at all.
                 Ok(_) | Err(RegistryError::InvalidSchema(_)) => {}

@@ -4,7 +4,10 @@ use super::key::Key;
 use crate::keyring::Keyring;
 use crate::table::{Address, Consistency, Fault, Found, Item, limits};
 use crate::{ProtocolStep, Store, StoreError};
-use futures_util::future::Either;
+use futures_util::future::{Either, try_join_all};
+
+/// How many batches of one read are sent side by side.
+const PARALLEL_BATCHES: usize = 16;
 
 /// Items as read, by their key. Each was current at some moment of the call, not all at the same one.
 #[derive(Debug, Default)]
@@ -22,7 +25,7 @@ impl Fetched {
 }
 
 impl Store {
-    /// Reads items by key, in any order, each strongly consistent. One round trip up to 100 keys or 16 MB. Keys that
+    /// Reads items by key, in any order, each strongly consistent. One round trip up to 1,600 small items. Keys that
     /// are too long for DynamoDB count as absent.
     pub async fn fetch(&self, keys: impl IntoIterator<Item = Key>) -> Result<Fetched, StoreError> {
         let mut items: Vec<(Key, Option<Item>)> = keys.into_iter().map(|key| (key, None)).collect();
@@ -30,12 +33,24 @@ impl Store {
         items.dedup_by(|a, b| a.0 == b.0);
         let mut addresses = Vec::with_capacity(items.len());
         items.retain(|(key, _)| key.possible_address().map(|address| addresses.push(address)).is_some());
-        for (batch, items) in addresses.chunks(limits::MAX_READS).zip(items.chunks_mut(limits::MAX_READS)) {
-            for (found, (_, item)) in self.read_batch(batch).await?.into_iter().zip(items) {
-                *item = found.into_item();
-            }
+        let found = match addresses.len() {
+            0 => Vec::new(),
+            1..=limits::MAX_READS => self.read_batch(&addresses).await?,
+            _ => Box::pin(self.read_batches(&addresses)).await?,
+        };
+        for (found, (_, item)) in found.into_iter().zip(&mut items) {
+            *item = found.into_item();
         }
         Ok(Fetched { items, keys: self.keys().clone() })
+    }
+
+    async fn read_batches(&self, addresses: &[Address]) -> Result<Vec<Found>, StoreError> {
+        let mut found = Vec::with_capacity(addresses.len());
+        for group in addresses.chunks(PARALLEL_BATCHES * limits::MAX_READS) {
+            let reads: Vec<_> = group.chunks(limits::MAX_READS).map(|batch| self.read_batch(batch)).collect();
+            found.extend(try_join_all(reads).await?.into_iter().flatten());
+        }
+        Ok(found)
     }
 
     pub(crate) fn read_batch(&self, addresses: &[Address]) -> impl Future<Output = Result<Vec<Found>, StoreError>> {

@@ -18,6 +18,7 @@ mod database;
 #[cfg(feature = "dynamodb")]
 mod dynamodb;
 mod faults;
+pub mod imports;
 mod in_memory;
 mod keys;
 mod meter;

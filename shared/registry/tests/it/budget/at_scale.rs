@@ -18,6 +18,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     Box::pin(pages(&mut bench)).await;
     Box::pin(referrers(&mut bench)).await;
     Box::pin(import_over_a_target(&mut bench)).await;
+    Box::pin(super::long_history::measure(&mut bench)).await;
     Box::pin(large(&mut bench)).await;
     bench.rows
 }
@@ -35,6 +36,9 @@ async fn users(bench: &mut Bench) {
     let page = registry.versions_of_id(SchemaId::FIRST, &query, &TEN);
     let page = bench.row("10 of the 1,000 users of an id", budget(2, 23.0, 0.0), page).await.unwrap();
     assert_eq!(page.items.len(), 10);
+    let all = registry.versions_of_id(SchemaId::FIRST, &query, &Window::ALL);
+    let all = bench.row("all 1,000 users of an id", budget(3, 2_020.0, 0.0), all).await.unwrap();
+    assert_eq!(all.items.len(), 1_000);
 }
 
 async fn pages(bench: &mut Bench) {
@@ -56,9 +60,9 @@ async fn pages(bench: &mut Bench) {
     let cursor = Window { after: Some(Cursor { subject: subject("s899"), number: 1, skips: 0 }), ..TEN };
     let associated = SchemasQuery { associations: Some(SubjectAssociations::default()), ..query(false, TEN) };
     for (name, budget, query, count) in [
-        ("the latest schemas of 1,000 subjects", budget(21, 2_008.0, 0.0), query(true, Window::ALL), 1_000),
+        ("the latest schemas of 1,000 subjects", budget(5, 2_008.0, 0.0), query(true, Window::ALL), 1_000),
         ("10 schemas of 1,000", budget(3, 26.0, 0.0), query(false, TEN), 10),
-        ("10 schemas at offset 900", budget(12, 930.0, 0.0), query(false, deep.clone()), 10),
+        ("10 schemas at offset 900", budget(4, 930.0, 0.0), query(false, deep.clone()), 10),
         ("10 latest schemas at offset 900", budget(3, 30.0, 0.0), query(true, deep), 10),
         ("10 schemas at a cursor after 900", budget(3, 28.0, 0.0), query(false, cursor), 10),
         ("the 1 associated schema of 1,000", budget(4, 4.0, 0.0), associated, 1),
@@ -88,6 +92,8 @@ async fn referrers(bench: &mut Bench) {
         post(n, 1).await;
     }
     bench.row("register the 200th referrer of a version", budget(9, 10.0, 28.0), post(200, 1)).await;
+    let all = registry.referenced_by(&target, number(1), false, &Window::ALL);
+    assert_eq!(bench.row("all 200 referrers", budget(5, 420.0, 0.0), all).await.unwrap().items.len(), 200);
     bench
         .row("10 of 200 referrers", budget(3, 25.0, 0.0), registry.referenced_by(&target, number(1), false, &TEN))
         .await
