@@ -1,7 +1,7 @@
 //! A schema compared with earlier versions in both directions, by the code that the registry uses.
 
-use crate::api::Api;
 use crate::api::answers::{StoredVersion, Summary};
+use crate::api::{Api, ReadAhead};
 use crate::error::PageError;
 use crate::html::cut;
 use crate::page::Page;
@@ -103,7 +103,11 @@ impl Comparison {
         let (mut read, mut newest_metadata) = (0, None);
         let unread = Unread::of(summary, level);
         let below = summary.versions.iter().rev().copied().filter(|other| *other < follows);
-        for version in std::iter::once(follows).chain(below) {
+        let versions: Vec<u32> = std::iter::once(follows).chain(below).collect();
+        let wanted =
+            versions.iter().copied().filter(|&version| unread.skip(version).is_none()).take(MOST_READ).collect();
+        let mut reader = ReadAhead::new(api, &summary.subject, wanted);
+        for version in versions {
             let open = comparison.open_directions(level);
             if open.is_empty() {
                 break;
@@ -117,7 +121,7 @@ impl Comparison {
                     Some("Only the newest hundred versions were read. The Check page compares all versions.".into());
                 break;
             }
-            let old = api.version(&summary.subject, version).await?;
+            let old = reader.take(version).await?;
             let old_metadata = old.content.properties();
             if rules.group.is_none_or(|group| is_same_group(group, metadata, old_metadata.as_ref())) {
                 let found = obstacles(api, &mut budget, question, &old, &open, &mut comparison).await;

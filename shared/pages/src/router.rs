@@ -1,7 +1,7 @@
 //! The way of a request: site, session, origin and token, the gate, and then its page.
 
 use crate::address::PageName;
-use crate::api::Api;
+use crate::api::{Api, ReferenceCache};
 use crate::error::PageError;
 use crate::fields::Fields;
 use crate::page::{Answer, Page};
@@ -114,7 +114,9 @@ async fn in_session(
         Err(answer) if answer.status() == StatusCode::UNAUTHORIZED => None,
         Err(answer) => return Err(PageError::of(&answer)),
     };
-    let (api, token) = (Api::new(visit, &session.visitor), signer.token(session));
+    let references = ReferenceCache::default();
+    let api = Api::new(visit, &session.visitor, &references);
+    let token = signer.token(session);
     let page = Page {
         name,
         visit,

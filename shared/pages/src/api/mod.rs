@@ -1,7 +1,12 @@
 //! Calls of routes as the visitor, and their answers as types.
 
 pub(crate) mod answers;
+mod read_ahead;
+mod reference_cache;
 pub(crate) mod references;
+
+pub(crate) use read_ahead::ReadAhead;
+pub(crate) use reference_cache::ReferenceCache;
 
 use crate::error::PageError;
 use answers::{StoredVersion, Summary};
@@ -22,6 +27,7 @@ const SIDE_BY_SIDE: usize = 8;
 pub(crate) struct Api<'a> {
     pub(crate) visit: &'a Visit<'a>,
     visitor: &'a Visitor,
+    references: &'a ReferenceCache,
     follows_alias: bool,
 }
 
@@ -62,8 +68,8 @@ pub(crate) fn permitted<T>(answer: Result<T, PageError>) -> Result<Option<T>, Pa
 
 impl<'a> Api<'a> {
     /// Its calls follow no alias, so that a page changes the subject that it has shown.
-    pub(crate) fn new(visit: &'a Visit<'a>, visitor: &'a Visitor) -> Self {
-        Self { visit, visitor, follows_alias: false }
+    pub(crate) fn new(visit: &'a Visit<'a>, visitor: &'a Visitor, references: &'a ReferenceCache) -> Self {
+        Self { visit, visitor, references, follows_alias: false }
     }
 
     /// For a call that means what a client would get for the name.

@@ -1,9 +1,8 @@
 //! A schema with all that it refers to, fetched version by version as clients do.
 
+use super::Api;
 use super::answers::{Content, StoredVersion};
-use super::{Api, name_of};
 use crate::error::PageError;
-use registrar_client::calls;
 use registrar_codecs::Codec;
 use registrar_explain::{Registry, Version};
 use registrar_formats::{Budget, NamedText, Schema, Strictness, extent};
@@ -43,6 +42,7 @@ impl Api<'_> {
         let entered = |context: &ContextName, references: &[Reference], referrer| -> Vec<Step> {
             references.iter().rev().map(|one| Step::Enter(context.clone(), one.clone(), referrer)).collect()
         };
+        Box::pin(self.prefetch_references(context, &content.references)).await?;
         let settings = self.visit.settings();
         let (mut closure, mut seen, mut bytes) = (Closure::default(), HashSet::new(), 0);
         let mut waiting = entered(context, &content.references, None);
@@ -55,13 +55,12 @@ impl Api<'_> {
                     continue;
                 }
             };
-            let call = calls::version(name_of(&subject), version).flag("deleted", version > 0);
-            let found: Option<StoredVersion> = super::permitted(self.fetch(call).await)?;
+            let found = self.referenced_version(&subject, version).await?;
             let version = found.as_ref().map_or(version.unsigned_abs(), |found| found.version);
-            if let Some(StoredVersion { content, .. }) = &found {
-                bytes += content.schema.len();
-                waiting.push(Step::Leave(NamedText { name: name.clone(), text: content.schema.clone() }));
-                waiting.extend(entered(subject.context(), &content.references, Some(closure.targets.len())));
+            if let Some(target) = &found {
+                bytes += target.text.len();
+                waiting.push(Step::Leave(NamedText { name: name.clone(), text: target.text.clone() }));
+                waiting.extend(entered(subject.context(), &target.references, Some(closure.targets.len())));
             }
             closure.targets.push(Target { name, subject, version, referrer, is_readable: found.is_some() });
             if closure.targets.len() > settings.max_reference_closure || bytes > settings.max_referenced_bytes {

@@ -16,6 +16,8 @@ const RESULTS: usize = 100;
 /// A page of a search may be empty. After so many, the visitor decides whether it goes on.
 const SEARCH_PAGES: usize = 12;
 const SHOWN_MATCHES: usize = 3;
+/// The search index rules nothing out for a shorter prefix, so every schema would be read.
+const INDEXED_LETTERS: usize = 3;
 
 pub(super) struct Hit {
     pub(super) subject: Subject,
@@ -37,7 +39,7 @@ pub(super) async fn hits(page: &Page<'_>) -> Result<Listed<Hit>, PageError> {
     let (fields, words) = (&page.fields, page.fields.text("q").trim());
     let context =
         if fields.text("context") == "*" { ":*:".to_owned() } else { format!(":{}:", fields.context().as_str()) };
-    if words.is_empty() || fields.text("by") == "name" || !page.visit.settings().search {
+    if words.is_empty() || fields.text("by") == "name" || !page.visit.settings().search || is_too_short(page) {
         return by_name(page, &format!("{context}{words}")).await;
     }
     let terms = terms(words, fields.text("by"));
@@ -52,6 +54,15 @@ pub(super) async fn hits(page: &Page<'_>) -> Result<Listed<Hit>, PageError> {
     items.sort_by_cached_key(|found| found.rank(words));
     let hit = |found: FoundVersion| Hit { subject: found.subject.clone(), reason: Reason::of(found, &terms) };
     Ok(Listed { items: items.into_iter().map(hit).collect(), next })
+}
+
+/// Whether only names are searched, because the box has just the first letters of a word.
+pub(super) fn is_too_short(page: &Page<'_>) -> bool {
+    let words = page.fields.text("q").trim();
+    page.visit.settings().search
+        && page.fields.text("by").is_empty()
+        && (1..INDEXED_LETTERS).contains(&words.chars().count())
+        && !words.contains(['*', '"'])
 }
 
 async fn by_name(page: &Page<'_>, prefix: &str) -> Result<Listed<Hit>, PageError> {
@@ -91,7 +102,8 @@ async fn of_deleted_subjects(page: &Page<'_>, all: Vec<FoundVersion>) -> Result<
     Ok(side_by_side(all.into_iter().map(check).collect()).await?.into_iter().flatten().collect())
 }
 
-/// The terms of `docs/guides/search.md`. The last one is a prefix, since it may still be typed.
+/// The terms of `docs/guides/search.md`. The last one is a prefix, since it may still be typed, unless all are too short for
+/// the index.
 fn terms(words: &str, by: &str) -> String {
     if words.contains('"') {
         let names_kind = words.split('"').next().is_some_and(|before| before.contains(':'));
@@ -99,7 +111,12 @@ fn terms(words: &str, by: &str) -> String {
     }
     let term = |word: &str| if by.is_empty() || word.contains(':') { word.to_owned() } else { format!("{by}:{word}") };
     let terms = words.split_whitespace().map(term).collect::<Vec<_>>().join(" ");
-    if terms.ends_with('*') { terms } else { terms + "*" }
+    if terms.ends_with('*') || terms.split(' ').all(is_short_term) { terms } else { terms + "*" }
+}
+
+fn is_short_term(term: &str) -> bool {
+    let (kind, value) = term.split_once(':').unwrap_or(("", term));
+    kind != "subject" && (1..INDEXED_LETTERS).contains(&value.chars().count())
 }
 
 impl Reason {
@@ -160,6 +177,9 @@ mod tests {
     fn words_become_terms() {
         for (words, by, expected) in [
             ("ord", "", "ord*"),
+            ("id", "field", "field:id"),
+            ("tag:P", "", "tag:P"),
+            ("subject:o", "", "subject:o*"),
             ("field:email  tag:P", "", "field:email tag:P*"),
             ("email tag:PII", "field", "field:email tag:PII*"),
             ("cust*", "record", "record:cust*"),

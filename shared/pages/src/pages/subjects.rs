@@ -95,6 +95,9 @@ async fn results(page: &Page<'_>) -> Result<Markup, PageError> {
             }
             @if registers { a.button.quiet href=(page.to_here(PageName::Register)) { "New subject" } }
         }
+        @if subject_search::is_too_short(page) {
+            p.muted { "Only the starts of names were searched. To search the schemas, type a third letter or add a star." }
+        }
         @if all == 0 && hits.next.is_some() {
             p.notice { "Nothing was found in this part of the registry. Continue on the next page." }
         } @else if all == 0 { (nothing(page, &first)) }
