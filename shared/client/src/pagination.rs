@@ -1,8 +1,7 @@
 //! Lists that a registry answers in pages.
 
-use crate::{Call, Failure, RegistryClient, Transport};
-use http::header::LINK;
-use http::{HeaderMap, Method};
+use crate::{Call, Failure, PageReader, RegistryClient, Transport, next_query};
+use http::Method;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::HashSet;
@@ -44,9 +43,10 @@ impl RegistryClient {
     async fn all_pages(&self, path: &str) -> Result<Vec<Value>, Failure> {
         let (route, separator) = path.split_once('?').map_or((path, '?'), |(route, _)| (route, '&'));
         let (mut next, mut items, mut seen) = (path.to_owned(), Vec::new(), HashSet::new());
+        let mut reader = PageReader::new(path);
         loop {
             let call = Call::new(Method::GET, &next, None);
-            let response = self.respond(&call).await?;
+            let response = reader.fetch(self, &next).await?;
             // Some registries refuse `offset`, or one at the end.
             if matches!(response.status().as_u16(), 400 | 404) && next.contains("offset=") {
                 return Ok(items);
@@ -63,12 +63,4 @@ impl RegistryClient {
             };
         }
     }
-}
-
-/// Returns the query of the next page, if the headers of a page name one.
-pub fn next_query(headers: &HeaderMap) -> Option<&str> {
-    headers
-        .get_all(LINK)
-        .iter()
-        .find_map(|link| link.to_str().ok()?.strip_prefix("<?")?.strip_suffix(">; rel=\"next\""))
 }

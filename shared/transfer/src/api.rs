@@ -7,7 +7,7 @@ use bytes::Bytes;
 use http::{Method, Response, StatusCode};
 use registrar_api::{ErrorBody, ErrorCode, Schema, SchemaString};
 use registrar_client::{
-    Call, Error, ErrorKind, RegistryClient, Transport, Workers, calls, is_unknown_route, next_query,
+    Call, Error, ErrorKind, PageReader, RegistryClient, Transport, Workers, calls, is_unknown_route, next_query,
 };
 use registrar_model::{ContextName, Subject};
 use serde::de::{DeserializeOwned, IgnoredAny};
@@ -221,9 +221,10 @@ impl Api {
         let (route, separator) = path.split_once('?').map_or((path, '?'), |(route, _)| (route, '&'));
         let (mut count, mut next, mut has_links) = (0, path.to_owned(), false);
         let (hasher, mut seen) = (RandomState::new(), HashSet::new());
+        let mut reader = PageReader::new(path);
         loop {
             let call = Call::<Vec<Value>>::new(Method::GET, &next, None);
-            let answer = self.respond(&call).await?;
+            let answer = reader.fetch(self, &next).await?;
             if is_absent(&answer) && !has_links {
                 return Ok(if count == 0 { Listing::Unsupported } else { Listing::OnePage });
             }

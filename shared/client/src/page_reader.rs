@@ -1,0 +1,84 @@
+//! Chooses the size of a list's pages, so that each fits a response. A load balancer in front of a function allows only 1 MB.
+
+use crate::Transport;
+use bytes::Bytes;
+use http::header::LINK;
+use http::{HeaderMap, Method, Response};
+use registrar_api::{ErrorBody, ErrorCode};
+use serde::de::IgnoredAny;
+
+/// The first page of subjects is short, since it mainly shows whether the registry sends `Link`.
+const FIRST_LIMIT: usize = 100;
+/// About 500 KB of ordinary names.
+const LARGEST_LIMIT: usize = 10_000;
+
+/// Fetches the pages of one list.
+#[doc(hidden)]
+pub struct PageReader {
+    /// Whether the caller has chosen the limit.
+    is_fixed: bool,
+    starts_short: bool,
+    limit: Option<usize>,
+}
+
+impl PageReader {
+    /// For the list at this path.
+    pub fn new(path: &str) -> Self {
+        let (route, query) = path.split_once('?').unwrap_or((path, ""));
+        let is_fixed = query.split('&').any(is_limit);
+        Self { is_fixed, starts_short: route == "/subjects" && !is_fixed, limit: None }
+    }
+
+    /// Returns the response for the page that begins at `path`. A page that is too large is asked for again with fewer entries.
+    pub async fn fetch<T: Transport>(&mut self, transport: &T, path: &str) -> Result<Response<Bytes>, T::Error> {
+        if std::mem::take(&mut self.starts_short) {
+            let response = transport.send(&Method::GET, &with_limit(path, FIRST_LIMIT), None).await?;
+            if next_query(response.headers()).is_some() {
+                self.limit = Some(LARGEST_LIMIT);
+                return Ok(response);
+            }
+            // Without cursors, one response is safer than offsets, which skip a name if another is deleted meanwhile.
+            if !is_cut_or_refused(&response) {
+                return Ok(response);
+            }
+        }
+        loop {
+            let page = self.limit.map_or_else(|| path.to_owned(), |limit| with_limit(path, limit));
+            let response = transport.send(&Method::GET, &page, None).await?;
+            if self.is_fixed || self.limit == Some(1) || !is_too_large(&response) {
+                return Ok(response);
+            }
+            self.limit = Some(self.limit.unwrap_or(LARGEST_LIMIT) / 10);
+        }
+    }
+}
+
+fn is_cut_or_refused(response: &Response<Bytes>) -> bool {
+    matches!(response.status().as_u16(), 400 | 404 | 422)
+        || serde_json::from_slice::<Vec<IgnoredAny>>(response.body()).is_ok_and(|page| page.len() == FIRST_LIMIT)
+}
+
+fn is_too_large(response: &Response<Bytes>) -> bool {
+    response.status().is_client_error()
+        && serde_json::from_slice::<ErrorBody>(response.body())
+            .is_ok_and(|error| error.code() == Some(ErrorCode::SchemaTooLarge))
+}
+
+fn is_limit(parameter: &str) -> bool {
+    parameter.starts_with("limit=")
+}
+
+fn with_limit(path: &str, limit: usize) -> String {
+    let (route, query) = path.split_once('?').unwrap_or((path, ""));
+    let limit = format!("limit={limit}");
+    let others = query.split('&').filter(|parameter| !parameter.is_empty() && !is_limit(parameter));
+    format!("{route}?{}", others.chain([limit.as_str()]).collect::<Vec<_>>().join("&"))
+}
+
+/// Returns the query of the next page, if the headers of a page name one.
+pub fn next_query(headers: &HeaderMap) -> Option<&str> {
+    headers
+        .get_all(LINK)
+        .iter()
+        .find_map(|link| link.to_str().ok()?.strip_prefix("<?")?.strip_suffix(">; rel=\"next\""))
+}
