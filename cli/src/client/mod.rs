@@ -6,11 +6,13 @@ mod iam;
 mod network;
 mod owner;
 mod profile;
+mod retained_table;
 
 pub(crate) use aws::aws_reader;
 pub(crate) use flags::{ClientFlags, ServerFlags};
 pub(crate) use iam::iam;
 pub(crate) use profile::{Profile, variable};
+pub(crate) use retained_table::warn_if_table_is_empty;
 
 use crate::failure::{Exit, Failure};
 use crate::terminal::Terminal;
@@ -42,6 +44,12 @@ impl Destination {
             Self::Server(profile) => Self::Server(profile.with(Setting::Retries, Some("0"))),
             Self::Data(_) => self,
         }
+    }
+
+    /// Opens the same server with this API key in place of the user's credentials.
+    pub(crate) async fn open_with_key(&self, key: &str) -> Result<RegistryClient, Failure> {
+        let Self::Server(profile) = self else { return Err("only a server accepts an API key".into()) };
+        Self::Server(profile.clone().without(Setting::ApiKeyFile).with(Setting::ApiKey, Some(key))).open().await
     }
 
     /// Opens each address alone, if there are several.

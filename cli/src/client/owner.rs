@@ -9,6 +9,7 @@ use registrar_http::{AccessMode, HttpService, Peer, ServerSettings, service};
 use registrar_registry::Registry;
 use registrar_server::DataPlace;
 use registrar_settings::declared;
+use registrar_store::Store;
 
 /// The settings that change an event or a verdict. A mistake in any other must not prevent the recovery from a lock-out.
 const SETTINGS: [&str; 4] = [
@@ -25,6 +26,10 @@ pub(crate) struct Owner {
 
 impl Owner {
     pub(super) async fn open(place: &DataPlace) -> Result<Self, String> {
+        Self::over(place.open(0, false).await?.store)
+    }
+
+    pub(super) fn over(store: Store) -> Result<Self, String> {
         let user = std::env::var("USER").ok().filter(|user| !user.is_empty());
         let principal = Principal::new(AuthMethod::Owner, user.as_deref().unwrap_or("unknown"));
         let mut principal = principal.ok_or("USER is too long or has a control character")?;
@@ -32,7 +37,7 @@ impl Owner {
         let environment = |name: &str| std::env::var(name).ok().filter(|_| SETTINGS.contains(&name));
         let mut settings = ServerSettings::from_environment(environment).map_err(|error| error.to_string())?;
         settings.http.gate.mode = Some(AccessMode::Keys);
-        let registry = Registry::new(place.open(0, false).await?.store, settings.registry);
+        let registry = Registry::new(store, settings.registry);
         Ok(Self { service: service(registry, settings.http), principal })
     }
 }

@@ -158,6 +158,11 @@ impl Profile {
         self
     }
 
+    pub(super) fn without(mut self, setting: Setting) -> Self {
+        self.values.remove(&setting);
+        self
+    }
+
     pub(super) fn get(&self, setting: Setting) -> Option<&str> {
         // A value may come from a secret that was made with `echo`.
         self.values.get(&setting).map(|value| registrar_text::secret(value))

@@ -1,6 +1,6 @@
 //! `registrar keys`: the routes below `/x/keys`.
 
-use crate::client::{ClientFlags, Destination};
+use crate::client::{ClientFlags, Destination, warn_if_table_is_empty};
 use crate::failure::Failure;
 use crate::flags::values::pair;
 use crate::help::online;
@@ -120,6 +120,9 @@ async fn open_for_new_key(destination: &Destination) -> Result<RegistryClient, F
     let client = destination.open_or_create().await?;
     if let Some(folder) = missing {
         note(&format!("{} is a new, empty data folder; the key works only for a server over it", folder.display()));
+    }
+    if let Destination::Data(place) = destination {
+        Box::pin(warn_if_table_is_empty(place, &client)).await;
     }
     Ok(client)
 }

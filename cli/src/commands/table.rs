@@ -8,12 +8,15 @@ use clap::{Args, Subcommand};
 use registrar_server::TableSetup;
 use registrar_settings::declared;
 use serde_json::{Value, json};
+use std::time::Duration;
 
 /// `TransactWriteItems` has no action of its own: it needs those of its parts.
 const TABLE_ACTIONS: [&str; 8] =
     ["GetItem", "BatchGetItem", "Query", "Scan", "PutItem", "UpdateItem", "DeleteItem", "ConditionCheckItem"];
 const POLICY_VERSION: &str = "2012-10-17";
 const POLICY_NAME: &str = "registrar";
+/// Lambda refuses a new role until IAM has replicated it, and no call of IAM says when that has happened.
+const ROLE_PROPAGATION: Duration = Duration::from_secs(15);
 
 #[derive(Debug, Args)]
 #[command(after_help = offline(&["registrar table create --table schemas"]))]
@@ -97,8 +100,12 @@ async fn role(flags: &TableFlags, function: &str, create: bool) -> Result<(), Fa
     // Roles belong to no region, and functions of one name may be in several.
     let name = format!("{function}-{region}");
     let iam = iam(partition, region, flags.endpoint().is_some()).await?;
-    let arn = iam.put_role(&name, &trust, (POLICY_NAME, &policy)).await?;
+    let (arn, is_new) = iam.create_or_update_role(&name, &trust, POLICY_NAME, &policy).await?;
     note(&format!("role {name} may read and write table {}", flags.table));
+    if is_new {
+        note(&format!("waiting {} seconds, so that Lambda can assume the new role", ROLE_PROPAGATION.as_secs()));
+        tokio::time::sleep(ROLE_PROPAGATION).await;
+    }
     write_out(format!("{arn}\n").as_bytes())
 }
 

@@ -23,17 +23,27 @@ impl Iam {
 
     /// Creates a role unless it exists, sets its inline policy of that name, and returns the role's ARN. It may be repeated.
     pub async fn put_role(&self, name: &str, trust: &Value, policy: (&str, &Value)) -> Result<String, Failure> {
+        let (arn, _) = self.create_or_update_role(name, trust, policy.0, policy.1).await?;
+        Ok(arn)
+    }
+
+    /// As [`Iam::put_role`], and also returns whether the role is new.
+    #[doc(hidden)]
+    pub async fn create_or_update_role(
+        &self,
+        name: &str,
+        trust: &Value,
+        policy_name: &str,
+        policy: &Value,
+    ) -> Result<(String, bool), Failure> {
         let role = ("RoleName", name);
         let created = self.send("CreateRole", &[role, ("AssumeRolePolicyDocument", &trust.to_string())]).await?;
-        let described = if element(created.body(), "Code") == Some("EntityAlreadyExists") {
-            self.call("GetRole", &[role]).await?
-        } else {
-            successful("CreateRole", created)?
-        };
+        let exists = element(created.body(), "Code") == Some("EntityAlreadyExists");
+        let described = if exists { self.call("GetRole", &[role]).await? } else { successful("CreateRole", created)? };
         let arn = element(&described, "Arn").ok_or("the response of IAM has no ARN")?.to_owned();
-        self.call("PutRolePolicy", &[role, ("PolicyName", policy.0), ("PolicyDocument", &policy.1.to_string())])
+        self.call("PutRolePolicy", &[role, ("PolicyName", policy_name), ("PolicyDocument", &policy.to_string())])
             .await?;
-        Ok(arn)
+        Ok((arn, !exists))
     }
 
     async fn call(&self, action: &str, members: &[(&str, &str)]) -> Result<String, Failure> {

@@ -3,7 +3,7 @@
 use crate::DynamoDb;
 use crate::fault::{classify, unbuildable};
 use crate::item::{PK, SK};
-use aws_sdk_dynamodb::error::SdkError;
+use aws_sdk_dynamodb::error::{ProvideErrorMetadata, SdkError};
 use aws_sdk_dynamodb::operation::create_table::CreateTableError;
 use aws_sdk_dynamodb::operation::create_table::builders::CreateTableFluentBuilder;
 use aws_sdk_dynamodb::operation::describe_table::DescribeTableError;
@@ -11,6 +11,7 @@ use aws_sdk_dynamodb::types::{
     AttributeDefinition, BillingMode, KeySchemaElement, KeyType, ScalarAttributeType, TableStatus,
 };
 use registrar_store::table::Fault;
+use registrar_store::{RefusalCause, StoreError};
 
 impl DynamoDb {
     pub(crate) async fn create_table(&self) -> Result<(), Fault> {
@@ -27,6 +28,20 @@ impl DynamoDb {
             call = call.key_schema(key).attribute_definitions(attribute.build().map_err(unbuildable)?);
         }
         Ok(call)
+    }
+
+    /// As [`classify`], but names the region of a missing table. The usual cause is that it was created in another one.
+    pub(crate) fn classify_in_region<E>(&self, error: &SdkError<E>) -> Fault
+    where
+        E: ProvideErrorMetadata + std::error::Error + 'static,
+    {
+        match (classify(error), self.client.config().region()) {
+            (Fault::Permanent(StoreError::Refused(RefusalCause::MissingTable, detail)), Some(region)) => {
+                let detail = format!("it does not exist in the region {region} ({detail})");
+                Fault::Permanent(StoreError::Refused(RefusalCause::MissingTable, detail))
+            }
+            (fault, _) => fault,
+        }
     }
 
     /// Whether DynamoDB says that it is creating the table. One attempt.
@@ -57,8 +72,22 @@ impl DynamoDb {
 /// A table that exists already is no failure.
 pub(crate) fn created<T>(answer: Result<T, SdkError<CreateTableError>>) -> Result<(), Fault> {
     match answer {
-        Err(error) if !exists_already(&error) => Err(classify(&error)),
+        Err(error) if !exists_already(&error) => Err(classify_creation(&error)),
         _ => Ok(()),
+    }
+}
+
+/// The first encrypted table of an account creates the key `aws/dynamodb`, which KMS may not know for some seconds. DynamoDB has no
+/// error code for that, and only quotes the error of KMS.
+fn classify_creation(error: &SdkError<CreateTableError>) -> Fault {
+    match error.message() {
+        Some(message) if message.contains("KMS") && message.contains("NotFoundException") => {
+            Fault::Busy(format!("the KMS key aws/dynamodb is not available yet ({message})"))
+        }
+        Some(message) if message.starts_with("KMS validation error") => {
+            Fault::Permanent(StoreError::refused(message.to_owned()))
+        }
+        _ => classify(error),
     }
 }
 

@@ -43,6 +43,18 @@ impl DynamoDb {
         table.table_arn.ok_or_else(|| refused("DynamoDB names no ARN for it".to_owned()))
     }
 
+    /// Lists the tables in the region whose names begin with `prefix`.
+    pub async fn list_tables(&self, prefix: &str) -> Result<Vec<String>, Fault> {
+        let mut pages = self.client.list_tables().into_paginator().items().send();
+        let mut names = Vec::new();
+        while let Some(name) = pages.try_next().await.map_err(|error| classify(&error))? {
+            if name.starts_with(prefix) {
+                names.push(name);
+            }
+        }
+        Ok(names)
+    }
+
     /// Whether the table has no item.
     pub async fn is_empty(&self) -> Result<bool, Fault> {
         let scan = self.client.scan().table_name(&self.table).limit(1).consistent_read(true);
@@ -62,7 +74,7 @@ impl DynamoDb {
     async fn describe(&self) -> Result<TableDescription, Fault> {
         let answer = self.client.describe_table().table_name(&self.table).send().await;
         answer
-            .map_err(|error| classify(&error))?
+            .map_err(|error| self.classify_in_region(&error))?
             .table
             .ok_or_else(|| refused("DynamoDB does not describe it".to_owned()))
     }

@@ -1,6 +1,6 @@
 //! `GetItem`, `BatchGetItem`, `Query` and `Scan`.
 
-use crate::fault::{classify, unbuildable};
+use crate::fault::unbuildable;
 use crate::item::{address, from_sdk, key};
 use crate::{DynamoDb, units};
 use aws_sdk_dynamodb::types::{AttributeValue, KeysAndAttributes};
@@ -16,7 +16,7 @@ impl DynamoDb {
             .table_name(&self.table)
             .set_key(Some(key(&address.pk, &address.sk)));
         let answer = call.consistent_read(consistency == Consistency::Strong).send().await;
-        let answer = answer.map_err(|error| classify(&error))?;
+        let answer = answer.map_err(|error| self.classify_in_region(&error))?;
         units::record(units::READ, answer.consumed_capacity());
         let item = answer.item().map(from_sdk).transpose()?;
         Ok(vec![item.map(|(_, item)| item).into()])
@@ -35,7 +35,7 @@ impl DynamoDb {
             .request_items(&self.table, request)
             .send()
             .await;
-        let answer = answer.map_err(|error| classify(&error))?;
+        let answer = answer.map_err(|error| self.classify_in_region(&error))?;
         units::record(units::READ, answer.consumed_capacity());
         let mut found = HashMap::new();
         for item in answer.responses.unwrap_or_default().into_values().flatten() {
@@ -57,7 +57,7 @@ impl DynamoDb {
             .consistent_read(true)
             .set_limit(limit.try_into().ok());
         let answer = call.set_exclusive_start_key(after.map(|after| key(&after.pk, &after.sk))).send().await;
-        let answer = answer.map_err(|error| classify(&error))?;
+        let answer = answer.map_err(|error| self.classify_in_region(&error))?;
         units::record(units::READ, answer.consumed_capacity());
         let next = answer.last_evaluated_key().filter(|key| !key.is_empty()).map(address).transpose()?;
         Ok(Scanned { items: answer.items().iter().map(from_sdk).collect::<Result<_, _>>()?, next })
@@ -81,7 +81,7 @@ impl DynamoDb {
             call.key_condition_expression("pk = :pk AND begins_with(sk, :sk)")
                 .expression_attribute_values(":sk", AttributeValue::S(range.prefix.clone()))
         };
-        let answer = call.send().await.map_err(|error| classify(&error))?;
+        let answer = call.send().await.map_err(|error| self.classify_in_region(&error))?;
         units::record(units::READ, answer.consumed_capacity());
         let items = answer.items().iter().map(|item| Ok(from_sdk(item)?.1)).collect::<Result<_, Fault>>()?;
         let next = answer.last_evaluated_key().filter(|key| !key.is_empty()).map(address).transpose()?;

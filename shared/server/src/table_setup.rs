@@ -12,6 +12,8 @@ const PAUSE: Duration = Duration::from_secs(2);
 /// How many pauses a call may take while DynamoDB says that it is busy, and while it does not answer.
 const BUSY_PAUSES: u32 = 300;
 const LOST_PAUSES: u32 = 3;
+/// `CreateTable` waits only for a new KMS key, which takes seconds.
+const CREATION_PAUSES: u32 = 20;
 
 /// A table by its name, which need not exist. Each error is one line.
 pub struct TableSetup {
@@ -30,6 +32,16 @@ impl TableSetup {
         repeated(async || self.table.arn().await).await.map_err(|error| self.worded(&error))
     }
 
+    /// Lists the other tables in the region whose names begin with `prefix`.
+    pub fn list_others<'a>(&'a self, prefix: &'a str) -> LocalBoxFuture<'a, Result<Vec<String>, String>> {
+        Box::pin(async move {
+            let names = retry_while_busy(LOST_PAUSES, async || self.table.list_tables(prefix).await).await;
+            let mut names = names.map_err(|error| error.to_string())?;
+            names.retain(|name| *name != self.name);
+            Ok(names)
+        })
+    }
+
     /// Creates the table as `template.yaml` does, and returns whether it was missing. A table that exists gets the protections that it
     /// lacks, so a run that was interrupted can be repeated.
     pub fn create(&self) -> LocalBoxFuture<'_, Result<bool, String>> {
@@ -42,7 +54,7 @@ impl TableSetup {
             found => found.map(|_| false)?,
         };
         if is_new {
-            repeated(async || self.table.create_protected().await).await?;
+            retry_while_busy(CREATION_PAUSES, async || self.table.create_protected().await).await?;
         }
         // This waits while the table is being created.
         dynamodb::create_if_missing(&self.table).await?;
@@ -59,8 +71,8 @@ impl TableSetup {
 
     fn worded(&self, error: &StoreError) -> String {
         match error {
-            _ if is_missing_table(error) => {
-                format!("table {}: it does not exist in this region; run `registrar table create`", self.name)
+            StoreError::Refused(_, why) if is_missing_table(error) => {
+                format!("table {0}: {why}; pass --region, or run `registrar table create --table {0}`", self.name)
             }
             StoreError::Refused(_, why) => format!("table {}: {why}", self.name),
             _ => format!("table {}: {error}", self.name),
@@ -69,14 +81,18 @@ impl TableSetup {
 }
 
 async fn repeated<T>(attempt: impl AsyncFn() -> Result<T, Fault>) -> Result<T, StoreError> {
+    retry_while_busy(BUSY_PAUSES, attempt).await
+}
+
+async fn retry_while_busy<T>(busy_pauses: u32, attempt: impl AsyncFn() -> Result<T, Fault>) -> Result<T, StoreError> {
     let mut pauses = 0;
     loop {
         let (why, limit) = match attempt().await {
             Ok(value) => return Ok(value),
             Err(Fault::Permanent(error)) => return Err(error),
             Err(Fault::Lost(why)) => (why, LOST_PAUSES),
-            Err(Fault::Busy(why)) => (why, BUSY_PAUSES),
-            Err(Fault::Conflict(_)) => ("other writers are at work".to_owned(), BUSY_PAUSES),
+            Err(Fault::Busy(why)) => (why, busy_pauses),
+            Err(Fault::Conflict(_)) => ("other writers are at work".to_owned(), busy_pauses),
         };
         if pauses >= limit {
             return Err(StoreError::Exhausted(why));

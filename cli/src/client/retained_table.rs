@@ -1,0 +1,71 @@
+//! Leads from the empty table of a new stack to the table that a deleted stack has left.
+//!
+//! CloudFormation names a table `STACK-GlobalTable-RANDOM`, and keeps it when the stack is deleted. A new stack gets a new table,
+//! which assigns ids from 1 again, so consumers would read old records with the wrong schemas. The old API keys do not work there, so
+//! `keys create --table` is the command that its operator runs before any client can register.
+
+use super::owner::Owner;
+use crate::failure::Failure;
+use crate::output::note;
+use registrar_client::{RegistryClient, Transport, calls};
+use registrar_server::{DataPlace, TableSetup};
+
+/// The logical id of the table in `template.yaml`, and the one that it had in the first release.
+const LOGICAL_IDS: [&str; 2] = ["-GlobalTable-", "-Table-"];
+
+/// Only prints, because no failure of this search may keep an operator from creating a key.
+pub(crate) async fn warn_if_table_is_empty(place: &DataPlace, client: &RegistryClient) {
+    let DataPlace::Table { name, endpoint, region, .. } = place else { return };
+    match has_schemas(client).await {
+        Ok(true) => return,
+        Ok(false) => note(&format!(
+            "table {name} has no schemas, so it starts a new sequence of ids; to continue the registry of a deleted \
+             stack, deploy with ExistingTable set to the table that it has left"
+        )),
+        Err(failure) => {
+            return note(&format!("warning: cannot tell whether table {name} has schemas: {}", failure.message));
+        }
+    }
+    let Some(stack) = stack_name(name) else { return };
+    let listed = async { TableSetup::connect(name, endpoint.clone(), region.clone()).await?.list_others(stack).await };
+    let tables = match listed.await {
+        Ok(tables) => tables,
+        Err(why) => return note(&format!("warning: cannot look for the table of an earlier stack: {why}")),
+    };
+    for table in tables.iter().filter(|table| stack_name(table) == Some(stack)) {
+        let retained =
+            DataPlace::Table { name: table.clone(), endpoint: endpoint.clone(), region: region.clone(), create: false };
+        match table_has_schemas(&retained).await {
+            Ok(false) => {}
+            Ok(true) => {
+                note(&format!(
+                    "warning: an earlier stack {stack} has left table {table}, which has schemas; the new table would \
+                     give their ids to other schemas"
+                ));
+                let region = region.as_ref().map(|region| format!(" --region {region}")).unwrap_or_default();
+                note(&format!(
+                    "to use those schemas and their API keys, run: sam deploy --stack-name {stack}{region} \
+                     --parameter-overrides ExistingTable={table}"
+                ));
+            }
+            Err(failure) => {
+                note(&format!("warning: table {table} of an earlier stack may have schemas: {}", failure.message))
+            }
+        }
+    }
+}
+
+fn stack_name(table: &str) -> Option<&str> {
+    LOGICAL_IDS.iter().find_map(|id| table.rsplit_once(id)).map(|(stack, _)| stack)
+}
+
+/// Opens the table as a replica, so that nothing is written to a table that the user has not named.
+async fn table_has_schemas(place: &DataPlace) -> Result<bool, Failure> {
+    let store = Box::pin(place.open(0, true)).await?.store;
+    has_schemas(&RegistryClient::InProcess(Box::new(Owner::over(store)?))).await
+}
+
+async fn has_schemas(client: &RegistryClient) -> Result<bool, Failure> {
+    let first_subject = calls::subjects().with("subjectPrefix", ":*:").flag("deleted", true).with("limit", 1);
+    Ok(!client.call(first_subject).await?.is_empty())
+}
