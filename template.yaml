@@ -6,7 +6,7 @@ Description: >-
 
 Metadata:
   # W1100 says that CloudFormation reads no YAML merges. `sam build` writes them out.
-  # W1030 says that StreamArn may be empty where it is used. A rule excludes that.
+  # W1030 says that StreamArn may be empty where it is used. A rule excludes that. It also says that AlarmTopicArn is no boolean.
   cfn-lint: { config: { ignore_checks: [W1100, W1030] } }
 
 # A number that is part of a version has its default in quotes: SAM gives 512 and "512" different ids.
@@ -102,7 +102,7 @@ Parameters:
   StreamArn: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:dynamodb:[a-z0-9-]+:[0-9]{12}:table/[\w.-]+/stream/[\w.:-]+)?',
     Description: "With Changes=true, the stream of an ExistingTable. It may have any view type." }
   ExistingTable: { Type: String, Default: "", AllowedPattern: "([A-Za-z0-9_.-]{3,255})?",
-    Description: "Name of the table to use. If empty, the stack has a table of its own, empty at first." }
+    Description: "Name of the table to use. If empty, the stack creates an empty table, whose ids start from 1. After deleting a stack, name the table that it has left." }
   ReplicaRegion: { Type: String, Default: "", AllowedPattern: "([a-z]+(-[a-z]+)+-[0-9]+)?",
     Description: "A second region for the stack's own table. Empty for none." }
   MaxReadUnits: { Type: String, Default: "none", AllowedPattern: "none|[1-9][0-9]*",
@@ -120,7 +120,7 @@ Parameters:
   WriterConcurrency: { Type: String, Default: "none", AllowedPattern: "none|0|[1-9][0-9]*",
     Description: "Reserved concurrency of the write function, which is also its limit. 0 stops the function." }
   AlarmTopicArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+)?",
-    Description: "SNS topic for the alarms. If empty, there are no alarms." }
+    Description: "SNS topic for the alarms. If empty, there are no alarms, and the stack does not use CodeDeploy." }
   Rollout:
     Type: String
     Default: Canary10Percent5Minutes
@@ -159,6 +159,8 @@ Parameters:
     Description: "The KMS key with which KmsDataKeys were made." }
   KekKmsKeyArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+(,(?!$)|$))*',
     Description: "KMS keys that the functions use for shared KEKs, separated by commas; never KmsKeyArn: docs/guides/field-encryption.md." }
+  Settings: { Type: String, Default: "", AllowedPattern: '([A-Z][A-Z0-9_]*=[^;]*(;|$))*',
+    Description: "Settings that have no parameter, separated by semicolons, such as REGISTRAR_OUTAGE_SECONDS=0: docs/reference/settings.md." }
 
 Rules:
   OneAuthorizer:
@@ -283,6 +285,9 @@ Globals:
     # A version that is kept can still be invoked, with the `Access` that it had.
     VersionDeletionPolicy: Delete
     DeploymentPreference:
+      # Without alarms the stack has no CodeDeploy resources, which some new accounts cannot create. SAM decides this before
+      # CloudFormation evaluates conditions, so `!If` would always count as true. It does put in parameters, and "" counts as false.
+      Enabled: !Ref AlarmTopicArn
       Type: !If [Gradual, !Ref Rollout, AllAtOnce]
       Alarms: !If
         - Gradual
@@ -298,7 +303,7 @@ Globals:
          !Ref ExporterDestinations, !Ref Usage, !Ref StoreRefusals,
          !Ref OldClients, !Ref KekKmsKeyArns, !Ref ReaderConcurrency, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
-         !Ref MaxStalenessSeconds, !Ref PlatformLog,
+         !Ref MaxStalenessSeconds, !Ref PlatformLog, !Ref Settings,
          !Ref AuditDays, !Ref Metrics, !Ref RequestLog, !Ref Access, !Ref CertificateRules, !Ref AuditLogGroup]
     # Lambda filters its own lines only in the JSON format. `LogLevel` has filtered those of the function already.
     LoggingConfig:
@@ -336,6 +341,7 @@ Globals:
         REGISTRAR_AUDIT_LOG_GROUP: !Ref AuditLogGroup
         REGISTRAR_METRICS: !Ref Metrics
         REGISTRAR_REQUEST_LOG: !Ref RequestLog
+        REGISTRAR_SETTINGS: !Ref Settings
         RUST_LOG: !Ref LogLevel
         # No function reads this. Lambda refuses a new version of a function that has not changed, and these parameters can
         # change the id of a version and nothing else, as ExistingTable does if it names the stack's own table.
@@ -1192,6 +1198,13 @@ Outputs:
   DoctorCommand:
     Description: Then run this, with the key in REGISTRAR_API_KEY. It checks the deployment
     Value: !Join ["", ["registrar doctor ", *url, " --write"]]
+  RedeployCommand:
+    Description: Keep this. If you delete the stack, deploy it again with this command and your other parameters, or ids restart from 1
+    Value: !Join
+      - ""
+      - - !Sub "sam deploy --stack-name ${AWS::StackName} --region ${AWS::Region} --parameter-overrides ExistingTable="
+        - *table
+        - !If [HasChanges, !Join ["", [" Changes=true StreamArn=", *stream]], ""]
   ApiId:
     Description: For infra/custom-domain.yaml
     Value: !Ref Api

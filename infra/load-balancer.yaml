@@ -6,7 +6,8 @@ Description: >-
 
 Metadata:
   # W1100 says that CloudFormation reads no YAML merges. `sam build` writes them out.
-  cfn-lint: { config: { ignore_checks: [W1100] } }
+  # W1030 says that AlarmTopicArn is no boolean where it enables the rollout.
+  cfn-lint: { config: { ignore_checks: [W1030, W1100] } }
 
 Parameters:
   ExistingTable: { Type: String, AllowedPattern: "[A-Za-z0-9_.-]{3,255}",
@@ -70,6 +71,7 @@ Parameters:
     AllowedPattern: "([A-Za-z0-9._-]{1,64}:[A-Za-z0-9+/]+=*(,[A-Za-z0-9._-]{1,64}:[A-Za-z0-9+/]+=*)*)?"
   KmsKeyArn: { Type: String, Default: "", AllowedPattern: "(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+)?" }
   KekKmsKeyArns: { Type: String, Default: "", AllowedPattern: '(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+(,(?!$)|$))*' }
+  Settings: { Type: String, Default: "", AllowedPattern: '([A-Z][A-Z0-9_]*=[^;]*(;|$))*' }
 
 Rules:
   CredentialsNeedTls:
@@ -128,6 +130,8 @@ Globals:
     AutoPublishAlias: live
     VersionDeletionPolicy: Delete
     DeploymentPreference:
+      # No CodeDeploy without alarms; template.yaml says why this is no condition.
+      Enabled: !Ref AlarmTopicArn
       Type: !If [Gradual, !Ref Rollout, AllAtOnce]
       Alarms: !If
         - Gradual
@@ -140,7 +144,7 @@ Globals:
          !Ref RequireApproval, !Ref SelfApproval, !Ref StrictSubjectNames, !Ref Search,
          !Ref OldClients, !Ref KekKmsKeyArns, !Ref ReaderConcurrency, !Ref WriterConcurrency,
          !Ref KmsDataKeys, !Ref LogLevel, !Ref AnonymousRead, !Ref Grants, !Ref Issuers, !Ref IdsBy, !Ref AccessCacheSeconds,
-         !Ref MaxStalenessSeconds, !Ref PlatformLog,
+         !Ref MaxStalenessSeconds, !Ref PlatformLog, !Ref Settings,
          !Ref AuditDays, !Ref Metrics, !Ref RequestLog, !Ref Access, !Ref CertificateRules]
     # Lambda filters its own lines only in the JSON format. `LogLevel` has filtered those of the function already.
     LoggingConfig:
@@ -173,6 +177,7 @@ Globals:
         REGISTRAR_LOAD_BALANCER_MTLS: !If [NamesCertificates, "true", !Ref AWS::NoValue]
         REGISTRAR_METRICS: !Ref Metrics
         REGISTRAR_REQUEST_LOG: !Ref RequestLog
+        REGISTRAR_SETTINGS: !Ref Settings
         RUST_LOG: !Ref LogLevel
         STACK_PARAMETERS: !Sub "${MemorySize},${ReaderConcurrency},${WriterConcurrency}"
 

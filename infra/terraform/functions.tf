@@ -30,6 +30,7 @@ locals {
     REGISTRAR_AUDIT_DAYS            = var.audit_days
     REGISTRAR_METRICS               = var.metrics
     REGISTRAR_REQUEST_LOG           = var.request_log
+    REGISTRAR_SETTINGS              = var.settings
     RUST_LOG                        = var.log_level
   }
 

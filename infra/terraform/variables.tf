@@ -196,6 +196,16 @@ variable "max_staleness_seconds" {
   default     = 0
 }
 
+variable "settings" {
+  description = "Settings that have no variable, separated by semicolons, such as REGISTRAR_OUTAGE_SECONDS=0."
+  type        = string
+  default     = ""
+  validation {
+    condition     = can(regex("^([A-Z][A-Z0-9_]*=[^;]*(;|$))*$", var.settings))
+    error_message = "Write pairs NAME=VALUE, separated by semicolons."
+  }
+}
+
 variable "audit_days" {
   description = "Days the table keeps an audit event."
   type        = number

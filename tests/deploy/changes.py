@@ -17,7 +17,7 @@ OTHER = {
     "Grants": '{"*":["viewer"]}', "Issuers": "[]", "SecretArns": SECRET, "AccessCacheSeconds": 5, "AuditDays": 0, "AuditLogGroup": "audit",
     "KekKmsKeyArns": KEYS["KmsKeyArn"] + "3", "UiUrl": "https://a.example/ui", "UiDashboardUrl": "https://b.example/",
     "MaxStalenessSeconds": 5, "TableName": "restored", "MaxReadUnits": 900, "MaxWriteUnits": 50,
-    "ExporterDestinations": "https://backup.example",
+    "ExporterDestinations": "https://backup.example", "Settings": "REGISTRAR_OUTAGE_SECONDS=0",
     "ChangesDays": 7, "ChangesSource": "https://a.example", "EventBus": "orders", "WebhooksSecret": SECRET, "StreamArn": STREAM + "1",
 }
 # What a parameter needs beside it.

@@ -56,10 +56,9 @@ def the_alarms_on_lasting_faults_end_a_gradual_rollout(variant):
 
 @on(*VARIANTS)
 def no_alarm_blocks_a_rollout_all_at_once(variant):
-    for stack in (Stack(variant), Stack(variant, AlarmTopicArn=TOPIC, Rollout="AllAtOnce")):
-        for group in rollouts(stack):
-            same(group["DeploymentConfigName"], "CodeDeployDefault.LambdaAllAtOnce")
-            assert not group.get("AlarmConfiguration")
+    for group in rollouts(Stack(variant, AlarmTopicArn=TOPIC, Rollout="AllAtOnce")):
+        same(group["DeploymentConfigName"], "CodeDeployDefault.LambdaAllAtOnce")
+        assert not group.get("AlarmConfiguration")
 
 
 @on(*APIS)

@@ -14,6 +14,7 @@ mod credential_headers;
 mod embedded_metrics;
 mod epilogue;
 mod event;
+mod extra_settings;
 mod fronts;
 mod function;
 mod kek_keys;

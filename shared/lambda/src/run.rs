@@ -10,7 +10,7 @@ use crate::keys::DataKeys;
 use crate::missing::{self, Missing};
 use crate::secrets::{self, Secrets};
 use crate::signing_key::{self, SecretKey};
-use crate::{Front, keys, kms, settings, time};
+use crate::{Front, extra_settings, keys, kms, settings, time};
 use aws_credential_types::provider::SharedCredentialsProvider;
 use aws_smithy_runtime_api::client::http::http_client_fn;
 use futures_util::future::LocalBoxFuture;
@@ -88,6 +88,10 @@ fn failed(error: &crate::Error) -> Diagnostic {
 }
 
 pub(crate) fn variable(name: &str) -> Option<String> {
+    environment_variable(name).or_else(|| extra_settings::get(name, environment_variable))
+}
+
+fn environment_variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
@@ -109,6 +113,7 @@ pub(crate) async fn init(
     lookup: impl Fn(&str) -> Option<String>,
 ) -> Result<Function, InitError> {
     let end = Instant::now() + INIT_TIMEOUT;
+    extra_settings::validate(environment_variable).map_err(InitError)?;
     let (mut settings, config) = settings::read(access, &lookup).map_err(InitError)?;
     settings.http.codecs = codecs;
     settings.http.pages.served = pages.map(|pages| served(pages, !config.is_sam_local, &lookup)).transpose()?;

@@ -10,6 +10,9 @@ settings! {
     REGISTRAR_FRONTS: TextOr =
         Text::list("a list of rest-api, function-url, load-balancer, key-use-log and audit-schedule").or("rest-api");
 
+    /// Further settings of the function, from the stack's parameter `Settings`. None of them may also be set as a variable.
+    REGISTRAR_SETTINGS: Text = Text::of("pairs NAME=VALUE, separated by semicolons");
+
     /// The load balancer verifies client certificates, so the function trusts the header `X-Amzn-Mtls-Clientcert-Leaf`.
     REGISTRAR_LOAD_BALANCER_MTLS: Boolean = Boolean { default: false };
 
