@@ -11,13 +11,14 @@ from pathlib import Path
 # The translator asks for a region, and for nothing else of AWS.
 os.environ["AWS_DEFAULT_REGION"] = "us-east-1"
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from deploy import access, api_body, bursts, changes, commands, feed, fronts, functions, keks, lint, monitoring, pages, parameters, routes, table
+from deploy import access, api_body, build, bursts, changes, commands, feed, fronts, functions, keks, lint, monitoring, new_account, pages, parameters, routes, table
 from serve.checks import Checks
 
 
 def main():
     checks = Checks()
-    for module in (changes, commands, table, keks, api_body, functions, monitoring, fronts, access, routes, pages, feed, bursts, parameters, lint):
+    for module in (changes, commands, table, keks, api_body, functions, monitoring, fronts, access, routes, pages, feed, bursts, parameters, lint,
+                   new_account, build):
         for name, test in vars(module).items():
             for variant in getattr(test, "variants", ())[:1 if "--first-variant" in sys.argv else None]:
                 failure = ""
