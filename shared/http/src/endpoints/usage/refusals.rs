@@ -2,6 +2,7 @@
 
 use super::routes::{USED_SUBJECT, asked_subject};
 use crate::protocol::failure::Failure;
+use crate::protocol::parameters::{Parameter, flag};
 use crate::protocol::shape::Shape::Named;
 use crate::refusal_log::MAX_OF_SUBJECT;
 use crate::service::call::{Answer, Call, json};
@@ -10,6 +11,9 @@ use crate::service::rule::Rule;
 use registrar_access::{Action, Resource};
 use registrar_api::{Refusals, RefusedRequest};
 use registrar_model::Subject;
+
+static STORED_ONLY: Parameter =
+    flag("stored", "Whether only the refusals in the table are listed, without those in the memory of the process.");
 
 pub(crate) static LIST: Route = Route::get(
     "/x/refusals",
@@ -24,7 +28,7 @@ pub(crate) static LIST: Route = Route::get(
     },
 )
 .details("It needs `readSubject`, and `registerSchema` or `readAudit`, on the subject, which need not exist. An alias needs them on its target too, and shows the refusals of both.")
-.query(&[&USED_SUBJECT])
+.query(&[&USED_SUBJECT, &STORED_ONLY])
 .no_store();
 
 async fn list(call: Call) -> Answer {
@@ -57,6 +61,9 @@ async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedReques
         let request: RefusedRequest =
             serde_json::from_str(&request).map_err(|error| Failure::Internal(error.to_string()))?;
         merge(&mut refusals, RefusedRequest { count, ..request }, u64::saturating_add);
+    }
+    if call.query.flag(&STORED_ONLY) {
+        return Ok(refusals);
     }
     // The table may have counted some of these already.
     for request in call.shared.refusals.lock().of(subject) {
