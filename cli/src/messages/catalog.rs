@@ -2,6 +2,7 @@
 
 use super::glue::IdTable;
 use super::schemas::{FetchedSchema, SchemaFlags};
+use super::topic::fetch_for_topic;
 use super::unfit;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
@@ -23,6 +24,8 @@ pub(crate) enum Named {
     Glue(Guid),
 }
 
+type Topic = Option<Rc<str>>;
+
 pub(crate) struct Catalog<'a> {
     pub(crate) flags: &'a SchemaFlags,
     server: &'a ServerFlags,
@@ -30,7 +33,9 @@ pub(crate) struct Catalog<'a> {
     /// A container file needs no registry, so it is opened at its first use.
     client: Option<Rc<RegistryClient>>,
     id_table: Option<IdTable>,
-    known: HashMap<Named, Result<Rc<FetchedSchema>, Failure>>,
+    /// The topic of the current record, unless the input has none or `--subject` overrides it.
+    topic: Topic,
+    known: HashMap<(Topic, Named), Result<Rc<FetchedSchema>, Failure>>,
     reader: Option<Rc<FetchedSchema>>,
 }
 
@@ -41,7 +46,7 @@ impl<'a> Catalog<'a> {
         runtime: &'a Handle,
         id_table: Option<IdTable>,
     ) -> Self {
-        Self { flags, server, runtime, client: None, id_table, known: HashMap::new(), reader: None }
+        Self { flags, server, runtime, client: None, id_table, topic: None, known: HashMap::new(), reader: None }
     }
 
     fn client(&mut self) -> Result<Rc<RegistryClient>, Failure> {
@@ -52,16 +57,33 @@ impl<'a> Catalog<'a> {
         Ok(Rc::clone(self.client.insert(client)))
     }
 
+    /// Names the topic of the following records.
+    pub(crate) fn set_topic(&mut self, topic: Option<&str>) {
+        if !self.flags.has_subject() && self.topic.as_deref() != topic {
+            self.topic = topic.map(Rc::from);
+        }
+    }
+
     pub(crate) fn get(&mut self, named: Named) -> Result<Rc<FetchedSchema>, Failure> {
-        if let Some(known) = self.known.get(&named) {
+        let key = (self.topic.clone(), named);
+        if let Some(known) = self.known.get(&key) {
             return known.clone();
         }
         let fetched = self.fetch(named).map(Rc::new);
-        self.known.insert(named, fetched.clone());
+        self.known.insert(key, fetched.clone());
         fetched
     }
 
     fn fetch(&mut self, named: Named) -> Result<FetchedSchema, Failure> {
+        let written_id = match named {
+            Named::Key(SchemaKey::Id(id)) => Some(("key", id)),
+            Named::Value(Some(SchemaKey::Id(id))) if !self.flags.is_chosen() => Some(("value", id)),
+            _ => None,
+        };
+        if let (Some(topic), Some((part, id))) = (self.topic.clone(), written_id) {
+            let client = self.client()?;
+            return self.runtime.block_on(fetch_for_topic(&client, &topic, part, id));
+        }
         let (flags, key) = match named {
             Named::Value(key) => (self.flags.clone(), key),
             Named::Key(key) => (self.flags.clone(), Some(key)),

@@ -7,6 +7,7 @@ pub(crate) mod glue;
 pub(crate) mod progress;
 pub(crate) mod records;
 pub(crate) mod schemas;
+mod topic;
 pub(crate) mod window;
 
 use crate::failure::{Exit, Failure};

@@ -6,14 +6,15 @@ use crate::sources::SubjectName;
 use clap::Args;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use registrar_api::SchemaString;
 use registrar_client::{RegistryClient, Whole, calls};
 use registrar_codecs::{Codec, Guid, SchemaId, SchemaKey, SchemaType};
-use registrar_model::VersionSpec;
+use registrar_model::{Subject, VersionSpec};
 
 /// Bytes without a prefix name ever new ids, so only the first unknown one is searched for.
 static HAS_SEARCHED: AtomicBool = AtomicBool::new(false);
 
-#[derive(Clone, Debug, Args)]
+#[derive(Clone, Debug, Default, Args)]
 pub(crate) struct SchemaFlags {
     /// The subject of the schema; for an id also a context, such as :.staging:
     #[arg(long)]
@@ -44,19 +45,48 @@ pub(crate) struct FetchedSchema {
     pub(crate) id: Option<SchemaId>,
     /// `None` if the registry has no guids.
     pub(crate) guid: Option<Guid>,
+    /// A subject that has it, if the registry names one.
+    pub(crate) subject: Option<Subject>,
     /// The rules that a serializer would run, or why they cannot be read.
     pub(crate) rules: Result<registrar_model::WriteRules, String>,
 }
 
 impl FetchedSchema {
     pub(crate) fn unregistered(codec: Codec, schema_type: SchemaType) -> Self {
-        Self { codec, schema_type, id: None, guid: None, rules: Ok(registrar_model::WriteRules::default()) }
+        Self {
+            codec,
+            schema_type,
+            id: None,
+            guid: None,
+            subject: None,
+            rules: Ok(registrar_model::WriteRules::default()),
+        }
+    }
+
+    /// Fetches the references of a schema, and builds its codec.
+    pub(super) async fn compile(
+        client: &RegistryClient,
+        response: Whole<SchemaString<'static>>,
+        id: Option<SchemaId>,
+    ) -> Result<Self, Failure> {
+        let Whole { typed: found, json } = response;
+        let subject = found.subject.as_deref().map(Subject::parse);
+        let referenced = client.referenced_texts(found.subject.as_deref(), found.references).await?;
+        let language = &found.schema_type;
+        let schema_type = SchemaType::parse(language).ok_or_else(|| format!("there is no codec for {language:?}"))?;
+        let codec = Codec::new(schema_type, &found.schema, &referenced).map_err(super::unfit)?;
+        let rules = registrar_http::write_rules_of(&json, referenced.iter().map(|one| &*one.text));
+        Ok(Self { codec, subject, rules, schema_type, id, guid: found.guid.as_deref().and_then(Guid::parse) })
     }
 }
 
 impl SchemaFlags {
     pub(crate) fn in_subject(subject: &str, version: Option<&str>) -> Self {
         Self { subject: Some(subject.to_owned()), version: version.map(str::to_owned), id: None, guid: None }
+    }
+
+    pub(super) fn has_subject(&self) -> bool {
+        self.subject.is_some()
     }
 
     pub(crate) fn may_name_version(&self) -> bool {
@@ -89,7 +119,7 @@ impl SchemaFlags {
         client: &RegistryClient,
         key: Option<SchemaKey>,
     ) -> Result<FetchedSchema, Failure> {
-        let (Whole { typed: found, json }, id) = match (key, self.subject.as_deref()) {
+        let (response, id) = match (key, self.subject.as_deref()) {
             (Some(SchemaKey::Id(id)), subject) => match client.typed().schema_of_id(id, subject).await {
                 Err(error) if !HAS_SEARCHED.swap(true, Ordering::Relaxed) => {
                     return Err(about_id(client, self.subject.clone(), id.get(), error.into()).await);
@@ -105,11 +135,6 @@ impl SchemaFlags {
             }
             (None, None) => return Err(Exit::Usage.because("name the schema with --subject, --id or --guid")),
         };
-        let referenced = client.referenced_texts(found.subject.as_deref(), found.references).await?;
-        let language = &found.schema_type;
-        let schema_type = SchemaType::parse(language).ok_or_else(|| format!("there is no codec for {language:?}"))?;
-        let codec = Codec::new(schema_type, &found.schema, &referenced).map_err(super::unfit)?;
-        let rules = registrar_http::write_rules_of(&json, referenced.iter().map(|one| &*one.text));
-        Ok(FetchedSchema { codec, rules, schema_type, id, guid: found.guid.as_deref().and_then(Guid::parse) })
+        FetchedSchema::compile(client, response, id).await
     }
 }

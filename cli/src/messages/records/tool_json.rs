@@ -100,6 +100,7 @@ pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), 
         }
         input.consume(length);
     }
+    decoder.catalog.set_topic(None);
     Ok(())
 }
 
@@ -120,6 +121,7 @@ impl Printed<Header> {
         let [topic, partition, offset] = [Value::from(&*self.topic), self.partition.into(), self.offset.into()];
         let origin = format!(r#""topic":{topic},"partition":{partition},"offset":{offset},"#);
         let record = Record { key, value, origin: &registrar_text::printable_line(&origin), schema: None };
+        decoder.catalog.set_topic(Some(&self.topic));
         decoder.take(record, format_args!("{place} (partition {partition}, offset {offset})"))
     }
 

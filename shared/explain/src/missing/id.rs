@@ -21,8 +21,10 @@ pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u3
         .unwrap_or_default();
     events.retain(|one| Subject::parse(&one.subject).context() == context);
     let deleted = events.iter().find(|one| one.id == Some(id));
-    let is_known_here = deleted.is_some() || holder.is_some_and(|(subject, _)| subject.context() == context);
-    if !is_known_here
+    if holder.is_some_and(|(subject, _)| subject.context() == context) {
+        return Ok(elsewhere.unwrap_or_default());
+    }
+    if deleted.is_none()
         && let Some(floor) = floor(registry).await?
         && id < floor
     {
@@ -31,24 +33,25 @@ pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u3
         );
         return Ok([lost].into_iter().chain(elsewhere).collect::<Vec<_>>().join(" "));
     }
-    if let Some(elsewhere) = elsewhere {
-        return Ok(elsewhere);
-    }
-    if let Some(event) = deleted {
-        return Ok(format!(
+    let cause = match deleted {
+        Some(event) => format!(
             "The audit trail has the id {id} in {}, so it was deleted permanently, unless you may not read that subject.",
             event.subject
-        ));
-    }
-    Ok(match highest_id(registry, context).await? {
-        Some(highest) if id > highest => format!(
-            "The id {id} is above every id here; the message is from another registry, is newer than this copy of the data, or has no prefix."
         ),
-        Some(_) => format!(
-            "There are higher ids than {id}, so it was deleted permanently, was never given out, or is of a subject that you may not read."
-        ),
-        None => "Check that the producer uses the same registry and context.".to_owned(),
-    })
+        None => match highest_id(registry, context).await? {
+            Some(highest) if id <= highest => format!(
+                "There are higher ids than {id}, so it was deleted permanently, was never given out, or is of a subject that you may not read."
+            ),
+            Some(_) if elsewhere.is_some() => return Ok(elsewhere.unwrap_or_default()),
+            Some(_) => format!(
+                "The id {id} is above every id here; the message is from another registry, is newer than this copy of the data, or has no prefix."
+            ),
+            None if elsewhere.is_some() => format!("The id {id} may have been deleted permanently here."),
+            None => "Check that the producer uses the same registry and context.".to_owned(),
+        },
+    };
+    // Each context counts from 1, so the same number in another one does not rule out a delete.
+    Ok([cause].into_iter().chain(elsewhere).collect::<Vec<_>>().join(" "))
 }
 
 /// Returns a version that has the id, in this context if possible.
