@@ -10,6 +10,7 @@ mod declarations;
 mod edits;
 mod explanation;
 mod fix;
+pub mod hazards;
 pub mod missing;
 mod order;
 mod question;

@@ -17,6 +17,9 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+#[doc(hidden)]
+#[path = "../field_graph.rs"]
+pub mod field_graph;
 mod hint;
 mod matching;
 mod path_pattern;

@@ -23,7 +23,9 @@ impl PathSteps {
         Ok(())
     }
 
-    pub(crate) fn fits(&mut self, pattern: &str, path: &str) -> Result<bool, SchemaError> {
+    /// Returns whether the path of a tag names the field with this full name.
+    #[doc(hidden)]
+    pub fn fits(&mut self, pattern: &str, path: &str) -> Result<bool, SchemaError> {
         self.take(pattern.len() + 1)?;
         let Some((_, end)) = pattern.rsplit_once(['*', '?']) else { return Ok(pattern == path) };
         if !path.ends_with(end) {

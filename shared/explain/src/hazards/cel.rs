@@ -1,0 +1,140 @@
+//! Finds the CEL rules that name a field which the schema lacks.
+//!
+//! An expression is read as tokens, since its functions differ between clients. Two forms name a field: a selection such as
+//! `message.address.city` or `message['city']`, and a guard of a field rule such as `name == 'city'`.
+
+use super::contract::{has_type, rule_name};
+use super::hazard::{Hazard, HazardKind};
+use super::tagged_fields::TaggedFields;
+use crate::tokens::{Token, tokens};
+use registrar_formats::search::field_graph::{FieldGraph, FieldNode};
+
+pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Vec<Hazard> {
+    let mut hazards = Vec::new();
+    for rule in new.contract.active_rules() {
+        let is_field_rule = has_type(rule, "CEL_FIELD");
+        if !is_field_rule && !has_type(rule, "CEL") {
+            continue;
+        }
+        let words = split(rule.expr.as_deref().unwrap_or_default());
+        let mut missing = missing_selections(&words, old.map(|old| &old.graph), &new.graph, is_field_rule);
+        if is_field_rule && let Some(old) = old {
+            let is_gone = |name: &&str| has_field(&old.graph, name) && !has_field(&new.graph, name);
+            missing.extend(guarded_names(&words).filter(is_gone).map(|name| format!("the field {name}")));
+        }
+        for name in missing {
+            let message = format!(
+                "The CEL rule {} reads {name}, which the schema does not have; change the rule with the schema.",
+                rule_name(rule)
+            );
+            hazards.push(Hazard::of_schema(HazardKind::RuleWithoutField, message));
+        }
+    }
+    hazards
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum CelToken<'a> {
+    Name(&'a str),
+    Text(&'a str),
+    Sign(&'a str),
+}
+use CelToken::{Name, Sign, Text};
+
+fn split(expression: &str) -> Vec<CelToken<'_>> {
+    let mut words = Vec::new();
+    for Token { text, is_sign, bytes, .. } in tokens(expression) {
+        if is_sign {
+            words.push(Sign(text));
+        } else if bytes.len() > text.len() {
+            words.push(Text(text));
+        } else {
+            // In a schema a hyphen belongs to a word, whereas here it subtracts.
+            words.extend(text.split('-').flat_map(|name| [Sign("-"), Name(name)]).skip(1));
+        }
+    }
+    words
+}
+
+fn missing_selections(
+    words: &[CelToken<'_>],
+    old: Option<&FieldGraph>,
+    new: &FieldGraph,
+    is_field_rule: bool,
+) -> Vec<String> {
+    let mut tested = Vec::new();
+    let mut missing = Vec::new();
+    for (index, word) in words.iter().enumerate() {
+        let before = &words[..index];
+        if *word != Name("message") || before.ends_with(&[Sign(".")]) {
+            continue;
+        }
+        let path = selected_path(&words[index + 1..]);
+        if before.ends_with(&[Name("has"), Sign("(")]) {
+            tested.push(path.clone());
+        }
+        // In a field rule, `message` is the record that has the field.
+        let types: Vec<_> = if is_field_rule { new.records.keys().collect() } else { new.roots.iter().collect() };
+        let had_field = |name: &&String| old.is_some_and(|old| resolves(old, name, &path));
+        let former_types: Vec<_> = types.iter().copied().filter(had_field).collect();
+        let length = if former_types.is_empty() {
+            // A rule that asks `has(message.x)` first is written for schemas without that field too.
+            first_missing(new, types, &path).filter(|length| !tested.iter().any(|known| known[..] == path[..*length]))
+        } else if is_field_rule {
+            first_missing(new, former_types, &path)
+        } else {
+            first_missing(new, former_types[..1].to_vec(), &path)
+        };
+        missing.extend(length.map(|length| format!("message.{}", path[..length].join("."))));
+    }
+    missing
+}
+
+/// Returns the field names at the start of `.a['b'].size()`.
+fn selected_path<'a>(mut words: &[CelToken<'a>]) -> Vec<&'a str> {
+    let mut path = Vec::new();
+    while let [Sign("."), Name(name), rest @ ..] | [Sign("["), Text(name), Sign("]"), rest @ ..] = words
+        && !rest.starts_with(&[Sign("(")])
+    {
+        path.push(*name);
+        words = rest;
+    }
+    path
+}
+
+fn resolves(graph: &FieldGraph, record: &String, path: &[&str]) -> bool {
+    graph.records.contains_key(record) && first_missing(graph, vec![record], path).is_none()
+}
+
+/// Returns the length of the shortest start of a path that none of the types has. The keys of a map are not known.
+fn first_missing<'a>(graph: &'a FieldGraph, mut types: Vec<&'a String>, path: &[&str]) -> Option<usize> {
+    for (index, name) in path.iter().enumerate() {
+        let records = types.iter().filter_map(|name| graph.records.get(*name));
+        let mut fields: Vec<&FieldNode> = records.flat_map(|record| &record.fields).collect();
+        if fields.is_empty() && (index > 0 || graph.records.is_empty()) {
+            return None;
+        }
+        fields.retain(|field| field.name == *name);
+        if fields.is_empty() {
+            return Some(index + 1);
+        }
+        if fields.iter().any(|field| field.is_collection) {
+            return None;
+        }
+        types = fields.into_iter().flat_map(|field| &field.types).collect();
+        types.sort();
+        types.dedup();
+    }
+    None
+}
+
+/// Returns the strings in the guard of a field rule that looks at `name` or `fullName`.
+fn guarded_names<'a>(words: &[CelToken<'a>]) -> impl Iterator<Item = &'a str> {
+    let guard = words.split(|word| *word == Sign(";")).take(1);
+    let by_name = guard.filter(|guard| guard.iter().any(|word| matches!(word, Name("name" | "fullName"))));
+    by_name.flatten().filter_map(|word| if let Text(text) = word { Some(*text) } else { None })
+}
+
+fn has_field(graph: &FieldGraph, name: &str) -> bool {
+    graph.fields().any(|field| field.name == name || field.full_name == name)
+}

@@ -1,0 +1,72 @@
+//! One hazard of a version.
+
+use registrar_formats::review::Site;
+use registrar_formats::search::field_graph::FieldNode;
+
+/// A mistake or a risk in a version that the registry accepts.
+#[derive(Clone, Debug)]
+pub struct Hazard {
+    /// What kind it is.
+    pub kind: HazardKind,
+    /// The full name of the field or type; empty for the whole schema.
+    pub name: String,
+    /// Where the new version has it.
+    pub site: Site,
+    /// One line with the fact and the remedy.
+    pub message: String,
+}
+
+/// The kinds of hazards.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HazardKind {
+    /// A field that was encrypted is written as plain text.
+    EncryptionEnds,
+    /// A tag is where serializers do not read it.
+    TagMisplaced,
+    /// A tag, its key or its path is wrong only in its case.
+    TagCase,
+    /// A path in the metadata matches no field.
+    TagWithoutField,
+    /// A CEL rule names a field that the schema lacks.
+    RuleWithoutField,
+    /// The schema is too large to check its tags and rules.
+    RulesUnchecked,
+    /// The schema of a topic's keys gets another id.
+    KeyChanged,
+    /// Another message comes first in a topic's Protobuf file.
+    FirstMessageChanged,
+    /// References reach one Avro type in two versions.
+    TypeInTwoVersions,
+}
+
+impl HazardKind {
+    /// Returns the name in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::EncryptionEnds => "ENCRYPTION_ENDS",
+            Self::TagMisplaced => "TAG_MISPLACED",
+            Self::TagCase => "TAG_CASE",
+            Self::TagWithoutField => "TAG_WITHOUT_FIELD",
+            Self::RuleWithoutField => "RULE_WITHOUT_FIELD",
+            Self::RulesUnchecked => "RULES_UNCHECKED",
+            Self::KeyChanged => "KEY_CHANGED",
+            Self::FirstMessageChanged => "FIRST_MESSAGE_CHANGED",
+            Self::TypeInTwoVersions => "TYPE_IN_TWO_VERSIONS",
+        }
+    }
+
+    /// Returns whether `push` and `lint` refuse it unless `accept` covers it. Any other kind is a warning everywhere.
+    pub fn is_refusal(self) -> bool {
+        self == Self::EncryptionEnds
+    }
+}
+
+impl Hazard {
+    pub(super) fn of_schema(kind: HazardKind, message: String) -> Self {
+        Self { kind, name: String::new(), site: Site::default(), message }
+    }
+
+    pub(super) fn of_field(kind: HazardKind, field: &FieldNode, message: String) -> Self {
+        Self { kind, name: field.full_name.clone(), site: field.site.clone(), message }
+    }
+}

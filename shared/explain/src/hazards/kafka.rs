@@ -1,0 +1,55 @@
+//! Changes that harm a topic although every record stays readable. The name of a subject tells whether it belongs to a topic.
+
+use super::contract::Contract;
+use super::hazard::{Hazard, HazardKind};
+use registrar_formats::review::{Likeness, Site, likeness, outline};
+use registrar_formats::{Schema, SchemaType};
+use registrar_model::Metadata;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+pub(super) fn check_key(subject: &str, old: Contract<'_>, new: Contract<'_>) -> Option<Hazard> {
+    if !subject.ends_with("-key") || is_same_content(old, new) {
+        return None;
+    }
+    let message = "A new version of a key's schema has a new id, which is part of the key's bytes, so equal keys can move to \
+                   other partitions and compaction no longer joins them; to avoid that, keep producers on the old id.";
+    Some(Hazard::of_schema(HazardKind::KeyChanged, message.to_owned()))
+}
+
+fn is_same_content(old: Contract<'_>, new: Contract<'_>) -> bool {
+    likeness(old.schema, new.schema) != Likeness::Different
+        && Metadata::filed(old.metadata) == Metadata::filed(new.metadata)
+        && old.rule_set == new.rule_set
+        // Only in the other languages does `likeness` follow references.
+        && (new.schema.schema_type() != SchemaType::Json || json_references(old) == json_references(new))
+}
+
+fn json_references(contract: Contract<'_>) -> BTreeMap<&str, Value> {
+    let parse = |text: &str| serde_json::from_str(text).unwrap_or_else(|_| Value::from(text));
+    contract.references.iter().map(|reference| (reference.name.as_str(), parse(&reference.text))).collect()
+}
+
+pub(super) fn check_first_message(subject: &str, old: Contract<'_>, new: Contract<'_>) -> Option<Hazard> {
+    if !subject.ends_with("-value") && !subject.ends_with("-key") {
+        return None;
+    }
+    let before = first_message(old.schema)?;
+    let after = first_message(new.schema)?;
+    if before == after {
+        return None;
+    }
+    let message = format!(
+        "The first message is now {after} and no longer {before}, so a running producer with use.latest.version can label \
+         its {before} records as {after}; keep {before} first, and add messages at the end of the file."
+    );
+    let site = Site { owner: after.clone(), ..Site::default() };
+    Some(Hazard { kind: HazardKind::FirstMessageChanged, name: after, site, message })
+}
+
+fn first_message(schema: &Schema) -> Option<String> {
+    if schema.schema_type() != SchemaType::Protobuf {
+        return None;
+    }
+    outline(schema).ok()?.name
+}

@@ -1,0 +1,49 @@
+//! Mistakes that no compatibility level sees (`docs/guides/data-loss.md`): tags and rules that do not fit the schema, and changes
+//! that harm a Kafka topic although every record stays readable.
+//!
+//! For example, the metadata tag `hotel.Guest.passport` as `PII`, and a rule encrypts that tag. Renaming the field with an alias is
+//! compatible, but the path then matches nothing, and producers write plain text.
+
+mod cel;
+mod contract;
+mod encryption;
+mod hazard;
+mod kafka;
+mod references;
+mod tagged_fields;
+mod tags;
+
+pub use contract::{Contract, Rules};
+pub use hazard::{Hazard, HazardKind};
+pub use references::find_version_conflicts;
+
+use registrar_formats::SchemaError;
+use std::collections::HashSet;
+use tagged_fields::TaggedFields;
+
+/// Returns the hazards of a version, refusals first. `old` is the version that it follows, if there is one.
+pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contract<'_>) -> Vec<Hazard> {
+    let mut hazards = check_rules(old, new).unwrap_or_else(|error| {
+        let message = format!("The tags and rules are not checked against the schema, because {error}.");
+        vec![Hazard::of_schema(HazardKind::RulesUnchecked, message)]
+    });
+    if let (Some(subject), Some(old)) = (subject, old) {
+        hazards.extend(kafka::check_key(subject, old, new));
+        hazards.extend(kafka::check_first_message(subject, old, new));
+    }
+    let mut seen = HashSet::new();
+    hazards.retain(|hazard| seen.insert(hazard.message.clone()));
+    hazards
+}
+
+fn check_rules(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<Hazard>, SchemaError> {
+    if !new.has_tags_or_rules() && !old.is_some_and(Contract::has_tags_or_rules) {
+        return Ok(Vec::new());
+    }
+    let old = old.map(TaggedFields::build).transpose()?;
+    let new = TaggedFields::build(new)?;
+    let mut hazards = old.as_ref().map(|old| encryption::check(old, &new)).unwrap_or_default();
+    hazards.extend(tags::check(old.as_ref(), &new)?);
+    hazards.extend(cel::check(old.as_ref(), &new));
+    Ok(hazards)
+}

@@ -1,0 +1,60 @@
+//! The fields of a contract with their tags from both sources: the schema and the metadata.
+
+use super::contract::{Contract, rule_tags};
+use registrar_formats::SchemaError;
+use registrar_formats::search::PathSteps;
+use registrar_formats::search::field_graph::{FieldGraph, FieldNode};
+use registrar_model::{JavaString, Rule};
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+pub(super) struct TaggedFields<'a> {
+    pub(super) contract: Contract<'a>,
+    pub(super) graph: FieldGraph,
+    /// The paths of the metadata that match a field.
+    pub(super) matched_paths: HashSet<&'a str>,
+    /// The tags by the full name of their field.
+    tags: HashMap<String, BTreeSet<String>>,
+}
+
+impl<'a> TaggedFields<'a> {
+    pub(super) fn build(contract: Contract<'a>) -> Result<Self, SchemaError> {
+        let graph = FieldGraph::build(contract.schema, contract.references)?;
+        let mut matched_paths = HashSet::new();
+        let mut tags: HashMap<String, BTreeSet<String>> = HashMap::new();
+        for field in graph.fields() {
+            tags.entry(field.full_name.clone()).or_default().extend(field.tags.iter().cloned());
+        }
+        let mut steps = PathSteps::default();
+        for (path, path_tags) in contract.metadata.into_iter().flat_map(|metadata| &metadata.tags) {
+            for (full_name, field_tags) in &mut tags {
+                if steps.fits(path.as_str(), full_name)? {
+                    matched_paths.insert(path.as_str());
+                    field_tags.extend(path_tags.iter().map(JavaString::as_str).map(str::to_owned));
+                }
+            }
+        }
+        Ok(Self { contract, graph, matched_paths, tags })
+    }
+
+    pub(super) fn tags_of(&self, full_name: &str) -> impl Iterator<Item = &str> {
+        self.tags.get(full_name).into_iter().flatten().map(String::as_str)
+    }
+
+    pub(super) fn has_tag(&self, full_name: &str, tag: &str) -> bool {
+        self.tags.get(full_name).is_some_and(|tags| tags.contains(tag))
+    }
+
+    /// A rule without tags selects every field.
+    pub(super) fn is_selected(&self, field: &FieldNode, rule: &Rule) -> bool {
+        rule_tags(rule).next().is_none() || rule_tags(rule).any(|tag| self.has_tag(&field.full_name, tag))
+    }
+
+    pub(super) fn rule_with_tag(&self, tag: &str) -> Option<&'a Rule> {
+        self.contract.active_rules().find(|rule| rule_tags(rule).any(|wanted| wanted == tag))
+    }
+}
+
+/// Returns the last part of a dotted name.
+pub(super) fn simple_name(full_name: &str) -> &str {
+    full_name.rsplit('.').next().unwrap_or(full_name)
+}

@@ -1,0 +1,132 @@
+//! Finds the tags that have no effect: misplaced, misspelt in their case, or with a path that names no field.
+
+use super::contract::{rule_name, rule_tags};
+use super::hazard::{Hazard, HazardKind};
+use super::tagged_fields::{TaggedFields, simple_name};
+use registrar_formats::SchemaError;
+use registrar_formats::search::PathSteps;
+use registrar_formats::search::field_graph::{FieldNode, StrayPlace, StrayTags};
+use registrar_model::JavaString;
+
+pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Result<Vec<Hazard>, SchemaError> {
+    let mut hazards = Vec::new();
+    for stray in &new.graph.stray_tags {
+        hazards.extend(stray.tags.iter().filter_map(|tag| check_stray_tag(new, stray, tag)));
+    }
+    for field in new.graph.fields() {
+        for tag in new.tags_of(&field.full_name) {
+            hazards.extend(check_case(new, field, tag));
+            hazards.extend(check_field_type(new, field, tag));
+        }
+    }
+    let mut steps = PathSteps::default();
+    for (path, tags) in new.contract.metadata.into_iter().flat_map(|metadata| &metadata.tags) {
+        let path = path.as_str();
+        if !new.matched_paths.contains(path) && !tags.is_empty() {
+            let tags: Vec<_> = tags.iter().map(JavaString::as_str).collect();
+            let had_field = old.is_some_and(|old| old.matched_paths.contains(path));
+            hazards.extend(check_unmatched_path(new, path, &tags, had_field, &mut steps)?);
+        }
+    }
+    Ok(hazards)
+}
+
+/// A tag on a whole record is only a label if the author has also tagged a field in it.
+fn has_tagged_field(fields: &TaggedFields<'_>, record: &str, tag: &str) -> bool {
+    let record = fields.graph.records.get(record);
+    record.is_some_and(|record| record.fields.iter().any(|field| fields.has_tag(&field.full_name, tag)))
+}
+
+fn check_stray_tag(fields: &TaggedFields<'_>, stray: &StrayTags, tag: &str) -> Option<Hazard> {
+    let owner = &stray.owner;
+    if fields.has_tag(owner, tag) {
+        return None;
+    }
+    let rule = fields.rule_with_tag(tag).map(rule_name);
+    let message = match &stray.place {
+        StrayPlace::UnderKey(key) => {
+            format!("The tag {tag} of {owner} has no effect, because its key is {key}; write confluent:tags.")
+        }
+        StrayPlace::OnUnnamedType => {
+            format!("The tag {tag} inside the type of {owner} has no effect; move it to the field, beside \"type\".")
+        }
+        StrayPlace::OnType if has_tagged_field(fields, owner, tag) => return None,
+        StrayPlace::OnType => format!(
+            "The rule {} ignores the tag {tag} at {owner}, because it is on a type; move it to each field that is meant.",
+            rule?
+        ),
+        StrayPlace::BelowKeyword(keyword) => format!(
+            "The rule {} ignores the tag {tag} below {keyword} of {owner}; declare the field under properties.",
+            rule?
+        ),
+    };
+    let kind =
+        if matches!(stray.place, StrayPlace::UnderKey(_)) { HazardKind::TagCase } else { HazardKind::TagMisplaced };
+    Some(Hazard { kind, name: owner.clone(), site: stray.site.clone(), message })
+}
+
+fn check_case(fields: &TaggedFields<'_>, field: &FieldNode, tag: &str) -> Option<Hazard> {
+    if fields.rule_with_tag(tag).is_some() {
+        return None;
+    }
+    fields.contract.active_rules().filter(|rule| !fields.is_selected(field, rule)).find_map(|rule| {
+        let wanted = rule_tags(rule).find(|wanted| wanted.to_lowercase() == tag.to_lowercase())?;
+        let message = format!(
+            "The rule {} skips {}, because tags are case-sensitive; change its tag {tag} to {wanted}.",
+            rule_name(rule),
+            field.full_name
+        );
+        Some(Hazard::of_field(HazardKind::TagCase, field, message))
+    })
+}
+
+fn check_field_type(fields: &TaggedFields<'_>, field: &FieldNode, tag: &str) -> Option<Hazard> {
+    let rule = rule_name(fields.rule_with_tag(tag)?);
+    if fields.graph.has_scalar(field) || field.types.iter().any(|record| has_tagged_field(fields, record, tag)) {
+        return None;
+    }
+    let reason = if field.types.is_empty() {
+        "it has no scalar type; give it one, such as string"
+    } else {
+        "the fields inside it do not inherit tags; tag each of them"
+    };
+    let message = format!("The rule {rule} ignores the tag {tag} of {}, because {reason}.", field.full_name);
+    Some(Hazard::of_field(HazardKind::TagMisplaced, field, message))
+}
+
+fn check_unmatched_path(
+    fields: &TaggedFields<'_>,
+    path: &str,
+    tags: &[&str],
+    had_field: bool,
+    steps: &mut PathSteps,
+) -> Result<Option<Hazard>, SchemaError> {
+    let fact = format!("The path {path} of the tag {} in the metadata names no field", tags.join(", "));
+    let lowercase = path.to_lowercase();
+    for field in fields.graph.fields() {
+        if steps.fits(&lowercase, &field.full_name.to_lowercase())? {
+            let message = format!("{fact}, because paths are case-sensitive; write {}.", field.full_name);
+            return Ok(Some(Hazard::of_field(HazardKind::TagCase, field, message)));
+        }
+    }
+    let name = simple_name(path);
+    let is_namesake = |field: &&FieldNode| field.name == name || field.aliases.iter().any(|alias| alias == name);
+    let is_untagged = |field: &&FieldNode| tags.iter().any(|tag| !fields.has_tag(&field.full_name, tag));
+    if let Some(field) = fields.graph.fields().filter(is_namesake).find(is_untagged) {
+        let message = format!("{fact}; if it means {}, write that path.", field.full_name);
+        return Ok(Some(Hazard::of_field(HazardKind::TagWithoutField, field, message)));
+    }
+    let is_mistake = if fields.graph.records.contains_key(path) {
+        tags.iter().any(|tag| fields.rule_with_tag(tag).is_some() && !has_tagged_field(fields, path, tag))
+    } else {
+        had_field || is_about_schema(fields, path)
+    };
+    let hazard = Hazard::of_schema(HazardKind::TagWithoutField, format!("{fact}; correct the path or remove it."));
+    Ok(is_mistake.then(|| Hazard { name: path.to_owned(), ..hazard }))
+}
+
+/// Many subjects can share their metadata, so a path such as `**.ssn`, or one into another schema's record, need not match here.
+fn is_about_schema(fields: &TaggedFields<'_>, path: &str) -> bool {
+    let Some((owners, _)) = path.rsplit_once('.') else { return !path.contains('*') };
+    fields.graph.records.keys().any(|record| owners.split('.').any(|owner| owner == simple_name(record)))
+}

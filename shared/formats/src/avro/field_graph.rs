@@ -1,0 +1,81 @@
+//! The [`FieldGraph`] of an Avro schema, from its text with all references inlined.
+
+use crate::SchemaError;
+use crate::avro::name::Name;
+use crate::avro::primitive::Primitive;
+use crate::cause::Site;
+use crate::json_tags::texts;
+use crate::json_text::{Json, JsonSyntax, Value};
+use crate::search::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
+
+#[derive(Default)]
+struct GraphBuilder<'a> {
+    graph: FieldGraph,
+    /// The records whose fields are not read yet.
+    unread: Vec<(Name, Value<'a>)>,
+}
+
+pub(crate) fn build(resolved: &str) -> Result<FieldGraph, SchemaError> {
+    let syntax = JsonSyntax { comments: false, non_finite: true };
+    let json = Json::parse(resolved, syntax).map_err(|error| SchemaError::new(error.to_string()))?;
+    let mut builder = GraphBuilder::default();
+    let mut top = FieldNode { full_name: "(schema)".to_owned(), ..FieldNode::default() };
+    builder.read_type(json.root(), None, &mut top);
+    builder.graph.roots = top.types;
+    while let Some((name, record)) = builder.unread.pop() {
+        let declared = record.get("fields").into_iter().flat_map(Value::items);
+        let fields = declared.map(|field| builder.read_field(field, &name)).collect();
+        builder.graph.records.insert(name.full().to_owned(), RecordNode { aliases: aliases(record), fields });
+    }
+    Ok(builder.graph)
+}
+
+impl<'a> GraphBuilder<'a> {
+    fn read_field(&mut self, declared: Value<'a>, record: &Name) -> FieldNode {
+        let name = member(declared, "name").unwrap_or_default().to_owned();
+        let full_name = format!("{}.{name}", record.full());
+        let site = Site { reference: None, owner: record.full().to_owned(), member: Some(name.clone()) };
+        let tags = self.graph.read_tags(declared, &full_name, &site);
+        let mut field = FieldNode { name, full_name, aliases: aliases(declared), tags, site, ..FieldNode::default() };
+        if let Some(field_type) = declared.get("type") {
+            self.read_type(field_type, record.space(), &mut field);
+        }
+        field
+    }
+
+    fn read_type(&mut self, field_type: Value<'a>, namespace: Option<&str>, field: &mut FieldNode) {
+        let mut parts = vec![field_type];
+        while let Some(part) = parts.pop() {
+            let tags = self.graph.read_tags(part, &field.full_name, &field.site);
+            if matches!(member(part, "type"), Some("record" | "error" | "enum" | "fixed")) {
+                let name = Name::new(member(part, "name").unwrap_or_default(), member(part, "namespace").or(namespace));
+                let site = Site { owner: name.full().to_owned(), ..Site::default() };
+                self.graph.add_stray_tags(tags, StrayPlace::OnType, name.full(), &site);
+                field.types.push(name.full().to_owned());
+                if part.get("fields").is_some() {
+                    self.unread.push((name, part));
+                }
+                continue;
+            }
+            self.graph.add_stray_tags(tags, StrayPlace::OnUnnamedType, &field.full_name, &field.site);
+            match part.as_str().or(member(part, "type")) {
+                None => parts.extend(part.items()),
+                Some("null") => {}
+                Some("array" | "map") => {
+                    field.is_collection = true;
+                    parts.extend(part.get("items").or(part.get("values")));
+                }
+                Some(name) if Primitive::from_name(name).is_some() => field.types.push(name.to_owned()),
+                Some(name) => field.types.push(Name::new(name, namespace).full().to_owned()),
+            }
+        }
+    }
+}
+
+fn aliases(declared: Value<'_>) -> Vec<String> {
+    declared.get("aliases").map(texts).unwrap_or_default()
+}
+
+fn member<'a>(value: Value<'a>, key: &str) -> Option<&'a str> {
+    value.get(key)?.as_str()
+}

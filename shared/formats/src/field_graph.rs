@@ -1,0 +1,119 @@
+//! The fields of a schema as Confluent's serializers see them when they apply the rules of a data contract.
+//!
+//! A serializer walks a record, and gives each field a full name: `shop.Order.email` in Avro and Protobuf, and `$.customer.email`
+//! in JSON Schema. The field's tags are those on its own declaration, plus those whose path in the metadata matches that name. A
+//! rule acts only on scalar values, also within arrays, maps and unions. Tags are never inherited.
+
+use crate::cause::Site;
+use crate::json_tags::{TAGS, texts};
+use crate::json_text::Value;
+use crate::{NamedText, Schema, SchemaError};
+use std::collections::BTreeMap;
+
+/// The records that a schema defines or reaches through its references.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct FieldGraph {
+    /// The records, messages or objects, by full name.
+    pub records: BTreeMap<String, RecordNode>,
+    /// The full names of the types that a whole Kafka record can have.
+    pub roots: Vec<String>,
+    /// The tags that no serializer reads.
+    pub stray_tags: Vec<StrayTags>,
+}
+
+/// An Avro record, a Protobuf message, or the objects at one path of a JSON Schema.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct RecordNode {
+    /// Avro's aliases.
+    pub aliases: Vec<String>,
+    /// Its fields. In JSON Schema, each branch that declares a property has an entry.
+    pub fields: Vec<FieldNode>,
+}
+
+/// A field or property.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct FieldNode {
+    /// The name within its record.
+    pub name: String,
+    /// The name that the paths of tags are matched with.
+    pub full_name: String,
+    /// Avro's aliases.
+    pub aliases: Vec<String>,
+    /// The number in Protobuf.
+    pub number: Option<i32>,
+    /// The tags on its declaration.
+    pub tags: Vec<String>,
+    /// The types of its values within arrays, maps and unions, without `null`. Each is a scalar or names a record of the graph.
+    pub types: Vec<String>,
+    /// Whether it can be an array or a map.
+    pub is_collection: bool,
+    /// Where it is declared.
+    pub site: Site,
+}
+
+/// Tags in a place where serializers do not look.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct StrayTags {
+    /// The full name of the nearest field or type.
+    pub owner: String,
+    /// The tags.
+    pub tags: Vec<String>,
+    /// Why they are not read.
+    pub place: StrayPlace,
+    /// Where they are.
+    pub site: Site,
+}
+
+/// Why tags are not read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StrayPlace {
+    /// They are on a named type or a subschema, where a catalog may still use them.
+    OnType,
+    /// They are on an Avro type without a name, where nothing uses them.
+    OnUnnamedType,
+    /// They are below this keyword of JSON Schema, which serializers do not enter.
+    BelowKeyword(&'static str),
+    /// They have this key, which differs from `confluent:tags` in its case.
+    UnderKey(String),
+}
+
+impl FieldGraph {
+    /// Builds the graph. Fails if a reference is invalid, or if a JSON Schema has too many paths.
+    pub fn build(schema: &Schema, references: &[NamedText]) -> Result<Self, SchemaError> {
+        match schema {
+            Schema::Avro(schema) => crate::avro::name_tree::field_graph::build(&schema.resolved()),
+            Schema::Json(schema) => crate::json::name_tree::field_graph::build(schema.text(), references),
+            Schema::Protobuf(schema) => crate::protobuf::name_tree::field_graph::build(schema.text(), references),
+        }
+    }
+
+    /// Returns the fields of all records.
+    pub fn fields(&self) -> impl Iterator<Item = &FieldNode> {
+        self.records.values().flat_map(|record| &record.fields)
+    }
+
+    /// Returns whether a field can have a value that a rule acts on.
+    pub fn has_scalar(&self, field: &FieldNode) -> bool {
+        field.types.iter().any(|name| !self.records.contains_key(name))
+    }
+
+    pub(crate) fn add_stray_tags(&mut self, tags: Vec<String>, place: StrayPlace, owner: &str, site: &Site) {
+        if !tags.is_empty() {
+            self.stray_tags.push(StrayTags { owner: owner.to_owned(), tags, place, site: site.clone() });
+        }
+    }
+
+    /// Returns the tags of a JSON object, and records those under a misspelt key.
+    pub(crate) fn read_tags(&mut self, object: Value<'_>, owner: &str, site: &Site) -> Vec<String> {
+        for (key, tags) in object.members() {
+            if key != TAGS && key.eq_ignore_ascii_case(TAGS) {
+                self.add_stray_tags(texts(tags), StrayPlace::UnderKey(key.to_owned()), owner, site);
+            }
+        }
+        object.get(TAGS).map(texts).unwrap_or_default()
+    }
+}

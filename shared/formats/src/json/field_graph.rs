@@ -1,0 +1,166 @@
+//! The [`FieldGraph`] of a JSON Schema. A property is named by its path in the data, so a definition is read once for each use.
+
+use crate::cause::Site;
+use crate::json::written::{Node, documents};
+use crate::json_text::Value;
+use crate::search::field_graph::{FieldGraph, FieldNode, StrayPlace};
+use crate::{NamedText, SchemaError};
+use std::collections::HashSet;
+
+/// Bounds the paths and pointers of all visits. Definitions that use each other can have exponentially many paths.
+const MAX_PATH_BYTES: usize = 16 << 20;
+/// How often a recursive definition is entered on one path.
+const MAX_RECURSION: usize = 2;
+/// The keywords whose subschemas describe values, and which serializers do not enter.
+const SKIPPED_KEYWORDS: [&str; 6] =
+    ["additionalProperties", "patternProperties", "dependentSchemas", "prefixItems", "then", "else"];
+
+/// A document and a value in it.
+type NodeKey = (usize, u32);
+
+/// A property that is not read yet, or the whole schema.
+struct Property<'a> {
+    node: Node<'a>,
+    /// The path of the object that has it; `None` for the whole schema.
+    parent: Option<String>,
+    name: &'a str,
+    /// The subschemas whose `properties` lead to it.
+    ancestors: Vec<NodeKey>,
+}
+
+#[derive(Default)]
+struct GraphBuilder<'a> {
+    graph: FieldGraph,
+    unread: Vec<Property<'a>>,
+    path_bytes: usize,
+    /// The values below a skipped keyword that were searched for tags.
+    searched: HashSet<NodeKey>,
+}
+
+pub(crate) fn build(text: &str, references: &[NamedText]) -> Result<FieldGraph, SchemaError> {
+    let documents = documents((text, references));
+    let top = Property { node: Node::root(&documents, 0), parent: None, name: "$", ancestors: Vec::new() };
+    let mut builder = GraphBuilder { unread: vec![top], ..GraphBuilder::default() };
+    while let Some(property) = builder.unread.pop() {
+        let field = builder.read_property(&property)?;
+        match property.parent {
+            Some(parent) => builder.graph.records.entry(parent).or_default().fields.push(field),
+            None => builder.graph.roots = field.types,
+        }
+    }
+    Ok(builder.graph)
+}
+
+impl<'a> GraphBuilder<'a> {
+    fn read_property(&mut self, property: &Property<'a>) -> Result<FieldNode, SchemaError> {
+        let name = property.name.to_owned();
+        let full_name = property.parent.as_ref().map_or_else(|| name.clone(), |parent| format!("{parent}.{name}"));
+        let mut field = FieldNode { name, full_name, site: site_of(&property.node), ..FieldNode::default() };
+        let mut parts = vec![property.node.clone()];
+        let mut seen = HashSet::new();
+        while let Some(part) = parts.pop() {
+            let Some(value) = part.value else { continue };
+            let key = (part.document, value.id());
+            self.spend(field.full_name.len() + part.pointer.len())?;
+            if !seen.insert(key) {
+                continue;
+            }
+            let site = site_of(&part);
+            let tags = self.graph.read_tags(value, &field.full_name, &site);
+            if seen.len() == 1 && property.parent.is_some() {
+                field.tags = tags;
+            } else {
+                self.graph.add_stray_tags(tags, StrayPlace::OnType, &field.full_name, &site);
+            }
+            field.types.extend(scalar_type(value).map(str::to_owned));
+            field.is_collection |= value.get("items").is_some();
+            if value.get("properties").is_some() {
+                field.types.push(field.full_name.clone());
+                self.add_object(&part, key, &field.full_name, &property.ancestors)?;
+            }
+            self.search_skipped(&part, &field.full_name)?;
+            parts.extend(parts_of(&part));
+        }
+        field.types.sort();
+        field.types.dedup();
+        Ok(field)
+    }
+
+    fn add_object(
+        &mut self,
+        object: &Node<'a>,
+        key: NodeKey,
+        path: &str,
+        ancestors: &[NodeKey],
+    ) -> Result<(), SchemaError> {
+        self.graph.records.entry(path.to_owned()).or_default();
+        if ancestors.iter().filter(|ancestor| **ancestor == key).count() >= MAX_RECURSION {
+            return Ok(());
+        }
+        let properties = object.child("properties");
+        for (name, _) in properties.value.into_iter().flat_map(Value::members) {
+            self.spend(path.len() + properties.pointer.len() + size_of_val(ancestors))?;
+            let ancestors = [ancestors, &[key]].concat();
+            self.unread.push(Property { node: properties.child(name), parent: Some(path.to_owned()), name, ancestors });
+        }
+        Ok(())
+    }
+
+    /// Records the tags anywhere below the keywords of a subschema that serializers skip.
+    fn search_skipped(&mut self, subschema: &Node<'a>, path: &str) -> Result<(), SchemaError> {
+        for keyword in SKIPPED_KEYWORDS.into_iter().filter(|keyword| subschema.get(keyword).is_some()) {
+            let mut nodes = vec![subschema.child(keyword)];
+            while let Some(node) = nodes.pop() {
+                let Some(value) = node.value else { continue };
+                if !self.searched.insert((node.document, value.id())) {
+                    continue;
+                }
+                self.spend(node.pointer.len() * (1 + value.members().len() + value.items().len()))?;
+                let site = site_of(&node);
+                let tags = self.graph.read_tags(value, path, &site);
+                self.graph.add_stray_tags(tags, StrayPlace::BelowKeyword(keyword), path, &site);
+                nodes.extend(value.members().map(|(key, _)| node.child(key)));
+                nodes.extend(items_of(&node));
+                nodes.extend(node.target());
+            }
+        }
+        Ok(())
+    }
+
+    fn spend(&mut self, bytes: usize) -> Result<(), SchemaError> {
+        self.path_bytes += bytes;
+        if self.path_bytes > MAX_PATH_BYTES {
+            return Err(SchemaError::new(format!("the paths of its properties have more than {MAX_PATH_BYTES} bytes")));
+        }
+        Ok(())
+    }
+}
+
+/// Returns the subschemas that describe the same property.
+fn parts_of<'a>(subschema: &Node<'a>) -> Vec<Node<'a>> {
+    let mut parts = vec![subschema.child("items")];
+    parts.extend(subschema.target());
+    for keyword in ["allOf", "anyOf", "oneOf"] {
+        parts.extend(items_of(&subschema.child(keyword)));
+    }
+    parts
+}
+
+fn items_of<'a>(list: &Node<'a>) -> Vec<Node<'a>> {
+    let count = list.value.map_or(0, |value| value.items().len());
+    (0..count).map(|index| list.child(&index.to_string())).collect()
+}
+
+/// Serializers apply no rule to a value whose subschema names no type.
+fn scalar_type(subschema: Value<'_>) -> Option<&str> {
+    if subschema.get("enum").or(subschema.get("const")).is_some() {
+        return Some("enum");
+    }
+    let types = subschema.get("type")?;
+    types.items().chain([types]).filter_map(Value::as_str).find(|name| !matches!(*name, "null" | "object" | "array"))
+}
+
+fn site_of(node: &Node<'_>) -> Site {
+    let reference = node.documents.get(node.document).and_then(|document| document.name);
+    Site { reference: reference.map(str::to_owned), owner: node.pointer.clone(), member: None }
+}

@@ -1,0 +1,78 @@
+//! The [`FieldGraph`] of a Protobuf file: its own messages, and the imported ones that they use.
+
+use crate::cause::Site;
+use crate::protobuf::model::{Field, File, Label, Message, Type};
+use crate::protobuf::scope::Scope;
+use crate::protobuf::symbols::join;
+use crate::protobuf::type_name::{self, Written};
+use crate::protobuf::{shared_file, tags};
+use crate::search::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
+use crate::{NamedText, SchemaError};
+use std::collections::HashMap;
+
+/// The messages of all files by full name.
+type MessageIndex<'a> = HashMap<String, (&'a Message, Site)>;
+
+pub(crate) fn build(text: &str, references: &[NamedText]) -> Result<FieldGraph, SchemaError> {
+    let file = shared_file::read(text)?;
+    let imports: Vec<_> = references.iter().map(|import| shared_file::read(&import.text)).collect::<Result<_, _>>()?;
+    let mut messages = MessageIndex::new();
+    index_messages(&file, None, &mut messages);
+    let mut unread: Vec<String> = messages.keys().cloned().collect();
+    unread.sort();
+    for (import, reference) in imports.iter().zip(references) {
+        index_messages(import, Some(&reference.name), &mut messages);
+    }
+    let package = file.package.as_deref().unwrap_or_default();
+    let roots = file.types.iter().filter_map(Type::message).map(|message| join(package, &message.name)).collect();
+    let mut graph = FieldGraph { roots, ..FieldGraph::default() };
+    while let Some(name) = unread.pop() {
+        let Some((message, site)) = messages.get(&name) else { continue };
+        if graph.records.contains_key(&name) {
+            continue;
+        }
+        graph.add_stray_tags(tags::doc_and_tags(&message.options).1, StrayPlace::OnType, &name, site);
+        let mut record = RecordNode::default();
+        for field in message.fields.iter().chain(message.oneofs.items.iter().flat_map(|oneof| &oneof.fields)) {
+            let field = read_field(field, &name, site, &messages)?;
+            unread.extend(field.types.iter().cloned());
+            record.fields.push(field);
+        }
+        graph.records.insert(name, record);
+    }
+    Ok(graph)
+}
+
+fn index_messages<'a>(file: &'a File, reference: Option<&str>, messages: &mut MessageIndex<'a>) {
+    let package = file.package.as_deref().unwrap_or_default();
+    let mut scopes = vec![(String::new(), &file.types)];
+    while let Some((scope, types)) = scopes.pop() {
+        for message in types.iter().filter_map(Type::message) {
+            let name = join(&scope, &message.name);
+            let site = Site { reference: reference.map(str::to_owned), owner: name.clone(), member: None };
+            messages.entry(join(package, &name)).or_insert((message, site));
+            scopes.push((name, &message.types));
+        }
+    }
+}
+
+fn read_field(
+    field: &Field,
+    message: &str,
+    site: &Site,
+    messages: &MessageIndex<'_>,
+) -> Result<FieldNode, SchemaError> {
+    let written = type_name::read(&field.type_name)?;
+    let (Written::Scalar(value) | Written::Name(value) | Written::Map { value, .. }) = written;
+    let resolved = Scope::of_package(message).find(value, |name| messages.get(name));
+    Ok(FieldNode {
+        name: field.name.clone(),
+        full_name: join(message, &field.name),
+        aliases: Vec::new(),
+        number: Some(field.tag),
+        tags: tags::tags(&field.options, "confluent.field_meta"),
+        types: vec![resolved.map_or_else(|| value.to_owned(), |(name, _)| name)],
+        is_collection: matches!(field.label, Some(Label::Repeated)) || matches!(written, Written::Map { .. }),
+        site: Site { member: Some(field.name.clone()), ..site.clone() },
+    })
+}
