@@ -1,8 +1,8 @@
 //! A cause with a message that shows it.
 
 use registrar_codecs::{Codec, Counterexample, hex};
-use registrar_formats::review::{Cause, Direction, causes};
-use registrar_formats::{Budget, Difference, NamedText, Schema, SchemaType, Strictness, parse};
+use registrar_formats::review::{Cause, Direction, PairAnalysis};
+use registrar_formats::{Budget, Difference, NamedText, Policy, Schema, SchemaType, Strictness, parse};
 use registrar_text::shorten;
 use serde::Serialize;
 use serde_json::Value;
@@ -137,7 +137,8 @@ pub struct Explained {
     pub breaks: Vec<Explanation>,
     /// Those of the compatible changes that lose values.
     pub losses: Vec<Explanation>,
-    pub(crate) has_unknown_symbols: bool,
+    /// Whether old records are proven to be unharmed in spite of the breaks.
+    pub(crate) are_breaks_harmless: bool,
 }
 
 type ImportExamples = HashMap<(Direction, String), Option<Example>>;
@@ -205,6 +206,7 @@ impl ExampleSearch {
 #[derive(Default)]
 pub struct Explainer {
     causes: Budget,
+    policy: Option<Policy>,
     /// The search of the whole command or page.
     pub examples: ExampleSearch,
 }
@@ -212,7 +214,12 @@ pub struct Explainer {
 impl Explainer {
     /// Shares the budget for examples with the other schemas of a command or page.
     pub fn new(examples: &ExampleSearch) -> Self {
-        Self { causes: Budget::default(), examples: examples.clone() }
+        Self { causes: Budget::default(), policy: None, examples: examples.clone() }
+    }
+
+    /// Sets the policy of the comparisons that follow, which is STRICT otherwise.
+    pub fn set_policy(&mut self, policy: Policy) {
+        self.policy = Some(policy);
     }
 
     /// Explains the `differences` that a check has found in one direction, which may be none. Examples are left to [`ExampleSearch`].
@@ -223,21 +230,18 @@ impl Explainer {
         direction: Direction,
         differences: &[Difference],
     ) -> Explained {
-        let found = causes(
-            (&new.schema, &new.references),
-            (&old.schema, &old.references),
+        let pair = PairAnalysis {
+            new: (&new.schema, &new.references),
+            old: (&old.schema, &old.references),
             direction,
-            differences,
-            &mut self.causes,
-        );
+            policy: self.policy.unwrap_or(Policy::Strict),
+        };
+        let found = pair.explain(differences, &mut self.causes);
+        let are_breaks_harmless = direction == Direction::Backward
+            && !differences.is_empty()
+            && pair.reads_every_record(differences, &mut self.causes.at_most(MAX_STEPS_OF_ONE));
         let [breaks, losses] = [found.breaks, found.losses]
             .map(|all| all.into_iter().map(|cause| Explanation { cause, direction, example: None }).collect());
-        Explained { breaks, losses, has_unknown_symbols: found.has_unknown_symbols }
-    }
-
-    /// Returns `None` if the rest of the budget is needed for the examples of findings.
-    pub(crate) fn finds_refused_message(&self, reader: &Version, writer: &Version) -> Option<bool> {
-        (self.examples.left() > SEARCH_STEPS / 2)
-            .then(|| self.examples.find((reader, writer), &Cause::default()).is_some())
+        Explained { breaks, losses, are_breaks_harmless }
     }
 }

@@ -1,30 +1,9 @@
-//! The order of upgrades. It rests on what happens to messages, which is stricter than any level or policy.
+//! The order of upgrades. It follows from the breaks and losses alone, so whatever makes it stricter than the verdict has a warning.
 
 use crate::explanation::{Explained, Explainer, Version};
-use registrar_formats::review::{Change, Direction, first_changes, outline};
-use registrar_formats::{Policy, SchemaType, compatibility};
+use registrar_formats::Policy;
+use registrar_formats::review::{Cause, Direction, LossKind};
 use serde::Serialize;
-
-const CHANGE_BYTES: usize = 1 << 20;
-/// A validator obeys these keywords of JSON Schema, although the check passes over them, or over some of their changes.
-const UNCHECKED: [&str; 16] = [
-    "required",
-    "requires",
-    "if",
-    "then",
-    "else",
-    "not",
-    "oneOf",
-    "const",
-    "contains",
-    "minContains",
-    "maxContains",
-    "propertyNames",
-    "patternProperties",
-    "unevaluatedProperties",
-    "unevaluatedItems",
-    "dependentRequired",
-];
 
 /// The safe order of upgrades.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -52,75 +31,78 @@ impl UpgradeOrder {
     }
 }
 
+/// What is known about the readers of one version, from the best to the worst.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Risk {
+    #[default]
+    Safe,
+    /// The check refuses the change, although every record is read.
+    OnlyRefused,
+    Undecided,
+    Harmed,
+}
+
 /// The directions in which a consumer fails or loses a value, over all comparisons of a schema.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Safety {
-    harms_new_readers: bool,
-    harms_old_readers: bool,
-    is_undecided: bool,
+    new_readers: Risk,
+    old_readers: Risk,
 }
 
 impl Safety {
+    fn raise(&mut self, direction: Direction, risk: Risk) {
+        let known = direction.arrange(&mut self.new_readers, &mut self.old_readers).0;
+        *known = risk.max(*known);
+    }
+
     /// Notes that a direction is not safe.
     pub fn harm(&mut self, direction: Direction) {
-        *direction.arrange(&mut self.harms_new_readers, &mut self.harms_old_readers).0 = true;
+        self.raise(direction, Risk::Harmed);
     }
 
     /// Whether a direction is known not to be safe.
     pub fn is_harmed(self, direction: Direction) -> bool {
-        direction.arrange(self.harms_new_readers, self.harms_old_readers).0
+        direction.arrange(self.new_readers, self.old_readers).0 == Risk::Harmed
     }
 
-    /// Takes a direction that was compared by `policy`, with what was found in it.
+    /// Takes what was found in one direction.
     pub fn regard(
         &mut self,
-        (new, old): (&Version, &Version),
+        _: (&Version, &Version),
         direction: Direction,
-        (policy, found): (Policy, &Explained),
-        explainer: &Explainer,
+        (_, found): (Policy, &Explained),
+        _: &Explainer,
     ) {
-        let kinds = || found.losses.iter().map(|one| one.cause.kind);
-        if kinds().any(|kind| kind == "RENAMED_WITHOUT_ALIAS") {
-            self.harm(Direction::Forward);
+        if !found.breaks.is_empty() {
+            self.raise(direction, if found.are_breaks_harmless { Risk::OnlyRefused } else { Risk::Harmed });
         }
-        // A number that is not reserved harms only a later version.
-        if !found.breaks.is_empty() || found.has_unknown_symbols || kinds().any(|kind| kind != "NUMBER_NOT_RESERVED") {
-            self.harm(direction);
+        for loss in &found.losses {
+            self.regard_loss(&loss.cause, direction);
         }
-        if self.is_harmed(direction) || new.schema.schema_type() != SchemaType::Json {
-            return;
-        }
-        let (reader, writer) = direction.arrange(new, old);
-        if policy != Policy::Strict && !compatibility(&reader.schema, &writer.schema).is_empty() {
-            self.harm(direction);
-        } else if has_unchecked_change(reader, writer) {
-            match explainer.finds_refused_message(reader, writer) {
-                Some(true) => self.harm(direction),
-                Some(false) => {}
-                None => self.is_undecided = true,
+    }
+
+    /// Takes one loss.
+    pub fn regard_loss(&mut self, loss: &Cause, direction: Direction) {
+        match loss.loss_kind() {
+            // It harms only a later version.
+            Some(LossKind::NumberNotReserved) => {}
+            Some(LossKind::Undecided) => self.raise(direction, Risk::Undecided),
+            Some(LossKind::RenamedWithoutAlias) => {
+                self.harm(Direction::Backward);
+                self.harm(Direction::Forward);
             }
+            _ => self.harm(direction),
         }
     }
 
-    /// Returns `None` if the budget has not sufficed to tell.
+    /// Returns `None` if no order is known to be safe, although one may be.
     pub fn order(self) -> Option<UpgradeOrder> {
-        Some(match (self.harms_new_readers, self.harms_old_readers) {
-            (true, true) => UpgradeOrder::None,
-            _ if self.is_undecided => return None,
-            (false, false) => UpgradeOrder::Any,
-            (false, true) => UpgradeOrder::ConsumersFirst,
-            (true, false) => UpgradeOrder::ProducersFirst,
-        })
+        match (self.new_readers, self.old_readers) {
+            (Risk::Safe, Risk::Safe) => Some(UpgradeOrder::Any),
+            (_, Risk::Safe) => Some(UpgradeOrder::ProducersFirst),
+            (Risk::Safe | Risk::OnlyRefused, _) => Some(UpgradeOrder::ConsumersFirst),
+            (Risk::Harmed, Risk::Harmed) => Some(UpgradeOrder::None),
+            _ => None,
+        }
     }
-}
-
-fn has_unchecked_change(reader: &Version, writer: &Version) -> bool {
-    let (Ok(read), Ok(written)) = (outline(&reader.schema), outline(&writer.schema)) else { return true };
-    let is_unchecked = |change: &Change| {
-        let is_note = matches!(change.aspect.as_deref(), Some("description" | "title" | "$comment" | "examples"));
-        let added = change.new.iter().flat_map(|summary| summary.split([' ', ',']));
-        !is_note
-            && change.path.split('/').chain(change.aspect.as_deref()).chain(added).any(|word| UNCHECKED.contains(&word))
-    };
-    first_changes(&written, &read, CHANGE_BYTES).changes.iter().any(is_unchecked)
 }

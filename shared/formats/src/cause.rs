@@ -1,9 +1,10 @@
 //! The change behind an incompatibility or a loss of values, in one shape for all languages.
 
 use crate::Difference;
-
-/// The kind of the loss by which a reader gets a default or a bare number for a symbol that it lacks.
-pub(crate) const UNKNOWN_SYMBOL: &str = "UNKNOWN_SYMBOL";
+use crate::avro::difference_kind::AvroDifferenceKind;
+use crate::difference::AnyDifferenceKind;
+use crate::json::difference_kind::JsonDifferenceKind;
+use crate::loss_kind::LossKind;
 
 /// Which of two versions is the reader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -98,6 +99,28 @@ pub enum Edit {
 }
 
 impl Cause {
+    /// The kind of a loss; `None` for a difference.
+    pub fn loss_kind(&self) -> Option<LossKind> {
+        if self.difference.is_some() { None } else { self.kind.parse().ok() }
+    }
+
+    /// Whether it is a difference of Avro or JSON Schema in which one type takes the place of another.
+    pub fn is_type_change(&self) -> bool {
+        matches!(
+            self.difference.as_ref().map(|difference| difference.kind.0),
+            Some(
+                AnyDifferenceKind::Avro(AvroDifferenceKind::TypeMismatch | AvroDifferenceKind::MissingUnionBranch)
+                    | AnyDifferenceKind::Json(JsonDifferenceKind::TypeChanged)
+            )
+        )
+    }
+
+    /// A possible loss anywhere in the schema.
+    pub(crate) fn undecided(reason: &str) -> Self {
+        let sentence = format!("The analysis cannot decide whether records are harmed, because {reason}.");
+        Self { kind: LossKind::Undecided.name(), sentence, ..Self::default() }
+    }
+
     /// A cause of which only the difference is known.
     pub(crate) fn plain(difference: &Difference, direction: Direction) -> Self {
         let (reader, writer) = direction.arrange("new", "old");

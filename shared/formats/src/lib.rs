@@ -42,7 +42,8 @@
 //! | the stored or normalized text | `text.rs`, `normalize.rs` of the language |
 //! | tags | `tags.rs` of the language; `json_tags.rs` for the two that are JSON |
 //! | outlines, changes by field, lints | `review/`; `outline.rs` of the language |
-//! | the cause of a difference in plain words; losses of values | `causes.rs` of the language |
+//! | the cause of a difference in plain words | `causes.rs` of the language |
+//! | losses of values | `review/losses.rs`; `avro/meaning.rs` and `avro/causes.rs`, `json/losses/`, `protobuf/losses/` |
 //! | what a search finds; its hints | `search/`; `name_tree.rs` of the language |
 //! | JSON as text | `json_text/` |
 //! | which versions a check regards; reserved fields | `succession.rs` |
@@ -59,6 +60,7 @@ pub mod avro;
 mod budget;
 mod cause;
 mod compatibility;
+mod declared_type;
 mod difference;
 mod difference_lists;
 mod error;
@@ -69,6 +71,7 @@ pub mod json;
 mod json_tags;
 pub mod json_text;
 mod likeness;
+mod loss_kind;
 mod message_template;
 mod name_tree;
 mod number;

@@ -3,11 +3,12 @@
 
 use super::compat::{Side, trace};
 use super::findings::{self, Finding, Findings, TypePair};
+use super::meaning::{AnnotatedType, Misreading, find_misreading};
 use super::model::{Field, Graph, NodeId, Record, SchemaKind};
 use super::outline::{kind_text, prop};
-use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, UNKNOWN_SYMBOL, brief};
-use crate::json_text::KeyOrder;
-use crate::{Budget, Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
+use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
+use crate::loss_kind::LossKind;
+use crate::{Budget, Difference, Exceeded, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
 use std::collections::{HashMap, HashSet};
 
 /// The old name of each type or field that seems to be renamed, by the new names of type and field.
@@ -47,8 +48,10 @@ pub(super) fn of(
     direction: Direction,
     old_names: &OldNames,
     budget: &mut Budget,
-) -> Vec<Cause> {
-    let Some((findings, fits)) = trace(reader, writer, budget) else { return Vec::new() };
+) -> Result<Vec<Cause>, Exceeded> {
+    let Some((findings, fits)) = trace(reader, writer, budget)? else {
+        return Ok(vec![Cause::undecided("the versions cannot be compared")]);
+    };
     let mut by_pair = HashMap::<_, Vec<_>>::new();
     for finding in findings.all() {
         by_pair.entry(finding.pair).or_default().push(finding);
@@ -72,7 +75,9 @@ pub(super) fn of(
             continue;
         }
         let width = if let SchemaKind::Union(branches) = reader.kind(visit.pair.0) { branches.len() } else { 1 };
-        if walk.is_full() || budget.spend(width).is_err() {
+        budget.spend(width)?;
+        if walk.is_full() {
+            walk.found.push(Cause::undecided("there are too many changes to list"));
             break;
         }
         walk.visits.push(visit.clone());
@@ -85,7 +90,7 @@ pub(super) fn of(
         walk.add_losses(&visit);
         waiting.extend(children.into_iter().rev());
     }
-    walk.found
+    Ok(walk.found)
 }
 
 fn partner<'a>(field: &Field, writer: &'a Record) -> Option<&'a Field> {
@@ -186,7 +191,8 @@ impl<'a> Walk<'a> {
         Cause { name, doubt, site: Site { reference: None, owner, member }, ..Cause::default() }
     }
 
-    fn type_change(&self, visit: &Visit<'_>, effect: &str) -> Cause {
+    /// The reader's and the writer's `annotations` stand for the whole types, in which they would be hard to find.
+    fn type_change(&self, visit: &Visit<'_>, annotations: Option<(String, String)>, effect: &str) -> Cause {
         let (mut cause, (reader, writer)) = match visit.holder {
             Some((pair, read, written)) => {
                 (self.at_type(pair, Some(&self.direction.arrange(read, written).0.name)), (read.schema, written.schema))
@@ -194,7 +200,8 @@ impl<'a> Walk<'a> {
             None => (Cause::default(), self.visits[0].pair),
         };
         let text = |graph, id| brief(&kind_text(graph, id).unwrap_or_default());
-        let (new, old) = self.direction.arrange(text(self.reader, reader), text(self.writer, writer));
+        let (read, written) = annotations.unwrap_or_else(|| (text(self.reader, reader), text(self.writer, writer)));
+        let (new, old) = self.direction.arrange(read, written);
         let what = if cause.name.is_empty() { "the schema" } else { &cause.name };
         cause.sentence = if new == old {
             format!("The type {new} of {what} changes{effect}.")
@@ -271,7 +278,7 @@ impl<'a> Walk<'a> {
                 (self.missing_field(visit.pair, &record.fields[at]), format!("/fields/{at}"))
             }
             (findings::Cause::Name, ..) if self.reads_another_branch(visit) => {
-                (self.type_change(visit, ""), "/name".to_owned())
+                (self.type_change(visit, None, ""), "/name".to_owned())
             }
             (findings::Cause::Name, ..) => {
                 let alias = if new.contains('.') && !old.contains('.') { format!(".{old}") } else { old.to_owned() };
@@ -292,7 +299,7 @@ impl<'a> Walk<'a> {
             (.., Some((pair, read, written))) if std::ptr::eq(read, written) => {
                 (self.missing_field(pair, read), String::new())
             }
-            _ => (self.type_change(visit, ""), String::new()),
+            _ => (self.type_change(visit, None, ""), String::new()),
         };
         let difference = Difference { path, ..self.findings.difference(finding, self.reader, self.writer) };
         self.add(Cause { kind: difference.kind.name(), difference: Some(difference), ..cause });
@@ -319,48 +326,52 @@ impl<'a> Walk<'a> {
                         cause.name, field.name
                     );
                     cause.probe.route.push(Step::Member((*new).clone()));
-                    self.add(Cause { kind: "ALIAS_UNKNOWN_TO_READER", ..cause });
+                    self.add(Cause { kind: LossKind::AliasUnknownToReader.name(), ..cause });
                 } else if let Some(Edit::Alias(old)) = &cause.edit {
                     cause.probe.route.push(Step::Member(old.clone()));
-                    self.add(Cause { kind: "RENAMED_WITHOUT_ALIAS", ..cause });
+                    self.add(Cause { kind: LossKind::RenamedWithoutAlias.name(), ..cause });
                 }
             }
-            return;
+            return self.add_alias_conflicts(visit.pair, record, written);
         }
         if self.fits.get(&visit.pair) == Some(&false) {
             return;
         }
         // That old readers take a new symbol for the default is what the default is for.
         if let Some(cause) = self.missing_symbols(visit.pair) {
-            let kind = self.direction.arrange("SYMBOL_READ_AS_DEFAULT", UNKNOWN_SYMBOL).0;
+            let kind = self.direction.arrange(LossKind::SymbolReadAsDefault, LossKind::UnknownSymbol).0.name();
             return self.add(Cause { kind, ..cause });
         }
-        let meaning = |props| {
-            Some((
-                prop(props, "logicalType")?.as_str()?,
-                prop(props, "scale").map_or_else(|| "0".to_owned(), |scale| scale.to_text(KeyOrder::Kept)),
-            ))
-        };
-        let meanings = [meaning(&reader.props), meaning(&writer.props)];
-        let matters =
-            meanings.iter().all(Option::is_some) || meanings.iter().flatten().any(|(name, _)| *name == "decimal");
-        let (kind, effect, value) = match (writer.kind.type_name(), reader.kind.type_name()) {
-            ("union", _) | (_, "union") => return,
-            _ if matters && meanings[0] != meanings[1] => {
-                ("LOGICAL_TYPE_CHANGED", ", so the same bytes mean another value", None)
-            }
-            ("int" | "long", "float") => ("PRECISION_LOST", ", so large numbers are rounded", Some("16777217")),
-            ("long", "double") => ("PRECISION_LOST", ", so large numbers are rounded", Some("9007199254740993")),
-            ("bytes", "string") => {
-                ("BYTES_READ_AS_TEXT", ", so bytes that are not UTF-8 are lost", Some("\"\\u00ff\""))
-            }
-            _ => return,
-        };
-        self.add(Cause {
-            kind,
-            probe: Probe { value: value.map(str::to_owned), ..Probe::default() },
-            ..self.type_change(visit, effect)
-        });
+        if matches!(reader.kind, SchemaKind::Union(_)) || matches!(writer.kind, SchemaKind::Union(_)) {
+            return;
+        }
+        let reader = AnnotatedType { graph: self.reader, id: visit.pair.0 };
+        let writer = AnnotatedType { graph: self.writer, id: visit.pair.1 };
+        let Some(Misreading { kind, effect, value }) = find_misreading(reader, writer) else { return };
+        let cause = self.type_change(visit, reader.annotation().zip(writer.annotation()), &format!(", so {effect}"));
+        self.add(Cause { kind: kind.name(), probe: Probe { value, ..Probe::default() }, ..cause });
+    }
+
+    /// Java renames the writer's fields by the reader's aliases before it pairs them by name.
+    fn add_alias_conflicts(&mut self, pair: TypePair, reader: &Record, writer: &Record) {
+        for field in reader.fields.iter().filter(|field| !field.aliases.is_empty()) {
+            let namesake = writer.places.get(&field.name).map(|&place| &writer.fields[place]);
+            let known: HashSet<_> =
+                namesake.into_iter().flat_map(|written| &written.aliases).chain([&field.name]).collect();
+            let conflicts = |alias: &&String| {
+                writer.places.contains_key(*alias)
+                    && !known.contains(alias)
+                    && (namesake.is_some() || reader.places.contains_key(*alias))
+            };
+            let Some(alias) = field.aliases.iter().find(conflicts) else { continue };
+            let mut cause = self.at_type(pair, Some(&field.name));
+            cause.sentence = format!(
+                "The alias {alias} of {} is the name of another field, so Java reads the values of {alias} as {}, or fails.",
+                cause.name, field.name
+            );
+            cause.probe.route.push(Step::Member(alias.clone()));
+            self.add(Cause { kind: LossKind::AliasTakesField.name(), ..cause });
+        }
     }
 
     /// Puts the way to the last visit in front of the cause's own path, field and route.

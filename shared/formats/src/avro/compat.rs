@@ -45,17 +45,19 @@ pub(super) fn compare(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -
     }
 }
 
-/// Returns all findings, also those within the branches of unions, and whether each compared pair is compatible. `None` if the
-/// check has no verdict.
-pub(super) fn trace(
-    reader: Side<'_>,
-    writer: Side<'_>,
-    budget: &mut Budget,
-) -> Option<(Findings, HashMap<TypePair, bool>)> {
+/// All findings, also those within the branches of unions, and whether each compared pair is compatible.
+type Trace = (Findings, HashMap<TypePair, bool>);
+
+/// Returns `None` where Java throws an exception, which the check reports as a difference.
+pub(super) fn trace(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -> Result<Option<Trace>, Exceeded> {
     let mut checker = Checker::new(reader.graph, writer.graph, budget);
-    checker.run((reader.root, writer.root)).ok()?;
+    match checker.run((reader.root, writer.root)) {
+        Ok(_) => {}
+        Err(Stop::Exception(_)) => return Ok(None),
+        Err(Stop::Exceeded(what)) => return Err(what),
+    }
     let fits = |(pair, state)| (pair, matches!(state, PairState::Done(list) if list == List::EMPTY));
-    Some((checker.findings, checker.memo.into_iter().map(fits).collect()))
+    Ok(Some((checker.findings, checker.memo.into_iter().map(fits).collect())))
 }
 
 /// Why a comparison ends early.

@@ -12,6 +12,7 @@ mod errors;
 mod findings;
 pub(crate) mod links;
 mod logical;
+mod meaning;
 mod model;
 pub(crate) mod name;
 pub(crate) mod name_tree;

@@ -150,7 +150,7 @@ impl AvroSchema {
         direction: Direction,
         old_names: &super::causes::OldNames,
         budget: &mut Budget,
-    ) -> Vec<Cause> {
+    ) -> Result<Vec<Cause>, Exceeded> {
         super::causes::of(direction.arrange(self.side(), old.side()), direction, old_names, budget)
     }
 

@@ -311,7 +311,7 @@ fn step_into(keyword: &str) -> Step {
     if keyword == "items" { Step::Item(0) } else { Step::Member("*".to_owned()) }
 }
 
-fn dotted(route: &[Step]) -> String {
+pub(super) fn dotted(route: &[Step]) -> String {
     route
         .iter()
         .filter_map(|step| if let Step::Member(name) = step { Some(name.as_str()) } else { None })

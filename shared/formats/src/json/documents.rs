@@ -7,6 +7,7 @@ use super::anchors::Anchors;
 use super::draft::Draft;
 use super::ids::{self, LocationsById};
 use super::location::{SchemaLocation, base_within};
+use super::model::DocumentHeader;
 use super::read::Reader;
 use super::tolerance::Tolerance;
 use super::{text, uri};
@@ -102,6 +103,13 @@ impl<'a> Documents<'a> {
 
     pub(super) fn into_list(self) -> Vec<Arc<Json>> {
         self.list.into_iter().map(|document| document.json).collect()
+    }
+
+    pub(super) fn headers(&self) -> Vec<DocumentHeader> {
+        self.list
+            .iter()
+            .map(|document| DocumentHeader { name: Arc::clone(&document.name), draft: document.draft })
+            .collect()
     }
 
     pub(super) fn json(&self, document: usize) -> Arc<Json> {

@@ -158,7 +158,7 @@ impl<'a> Loader<'a> {
 
     /// The finished graph with its documents.
     pub(super) fn into_graph(self) -> Graph {
-        Graph { documents: self.documents.into_list(), ..self.graph }
+        Graph { document_headers: self.documents.headers(), documents: self.documents.into_list(), ..self.graph }
     }
 
     /// The node of the schema `value` in the document of `place`.
@@ -257,6 +257,8 @@ impl<'a> Loader<'a> {
     ) -> Result<SchemaKind, SchemaError> {
         let text = place.reader().string(value)?.to_owned();
         let target = if self.follows { self.target(place, value, &text)? } else { self.push(SchemaKind::Empty) };
+        let source = SchemaSource { document: place.location.document, value: value.id() };
+        self.graph.reference_targets.entry(source).or_insert(target);
         Ok(SchemaKind::Reference(Reference { text, target, dynamic }))
     }
 

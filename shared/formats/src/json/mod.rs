@@ -21,6 +21,7 @@ mod ids;
 mod keyword_merge;
 mod loader;
 mod location;
+mod losses;
 mod matching;
 mod model;
 mod multiple_of;

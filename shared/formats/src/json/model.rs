@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
+use super::draft::Draft;
 use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 
 /// The index of a node in its [`Graph`].
@@ -13,11 +14,21 @@ pub(super) type NodeId = usize;
 pub(super) struct Graph {
     pub(super) nodes: Vec<Node>,
     pub(super) documents: Vec<Arc<Json>>,
+    pub(super) document_headers: Vec<DocumentHeader>,
+    /// The target of each reference, by the place of its text.
+    pub(super) reference_targets: HashMap<SchemaSource, NodeId>,
     pub(super) root: NodeId,
     /// Whether a branch of several parts counts as several branches.
     pub(super) splits_branches: bool,
     /// By the node with the definitions: their keyword, names and schemas in the newer drafts, for tags.
     pub(super) definitions: HashMap<NodeId, Vec<(&'static str, String, NodeId)>>,
+}
+
+/// The name of a document among the references, and the draft by which it is read.
+#[derive(Debug)]
+pub(super) struct DocumentHeader {
+    pub(super) name: Arc<str>,
+    pub(super) draft: Draft,
 }
 
 #[derive(Clone, Debug)]

@@ -7,8 +7,9 @@ use registrar_model::Policy;
 use super::checker::Wanted;
 use super::model::{Graph, SchemaKind};
 use super::tolerance::Tolerance;
-use super::{advice, compat, normalize, parse, tags, text};
+use super::{advice, compat, losses, normalize, parse, tags, text};
 use crate::budget::{Budget, Exceeded};
+use crate::cause::{Cause, Direction};
 use crate::difference::Difference;
 use crate::json_text::{Json, Value};
 use crate::outline::Outline;
@@ -185,6 +186,24 @@ impl JsonSchema {
         budget: &mut Budget,
     ) -> Result<Vec<Difference>, Exceeded> {
         self.compare(writer, policy, Wanted::Incompatible, budget)
+    }
+
+    /// Adds the changes since `old` after which a validator refuses records.
+    pub(crate) fn find_losses(
+        &self,
+        old: &Self,
+        direction: Direction,
+        policy: Policy,
+        budget: &mut Budget,
+        found: &mut Vec<Cause>,
+    ) -> Result<(), Exceeded> {
+        match (self.graph(), old.graph()) {
+            (Ok(new), Ok(old)) => losses::find(new, old, direction, policy, budget, found)?,
+            (Err(error), _) | (_, Err(error)) => {
+                found.push(Cause::undecided(&format!("a version is not valid: {error}")))
+            }
+        }
+        Ok(())
     }
 
     /// All differences from `writer`, also compatible ones. The list can depend on the policy.

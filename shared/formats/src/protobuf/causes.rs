@@ -1,13 +1,14 @@
-//! The causes of Protobuf's differences, and its losses. A path has only local names and numbers, so it is looked up in the
+//! The causes of Protobuf's differences. A path has only local names and numbers, so it is looked up in the
 //! outlines of the file and of the imports that have changed.
 
 use super::difference_kind::ProtobufDifferenceKind as Kind;
 use super::outline;
 use super::shared_file::SharedFile;
-use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, UNKNOWN_SYMBOL, brief};
+use crate::Difference;
+use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
+use crate::declared_type::{Cardinality, TypeCategory};
 use crate::difference::AnyDifferenceKind;
 use crate::outline::{Declaration, Outline, TypeOutline};
-use crate::{Difference, MAX_DIFFERENCES};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// The numbers that Protobuf keeps for itself.
@@ -26,15 +27,13 @@ pub(super) type Files<'a> = Vec<(Option<&'a str>, &'a SharedFile)>;
 /// By the name without the package.
 type Types<'a> = BTreeMap<&'a str, Vec<Defined<'a>>>;
 
-/// What is known about files, by their addresses.
+/// The outlines of files, by their addresses.
 #[derive(Debug, Default)]
-pub(super) struct LossMemo {
+pub(super) struct OutlineCache {
     outlines: HashMap<usize, Outline>,
-    /// For a new and an old file: the names of the types that have a loss, or that only the old file has.
-    suspects: HashMap<(Option<usize>, usize, Direction), Vec<String>>,
 }
 
-impl LossMemo {
+impl OutlineCache {
     fn versions<'a>(
         &'a self,
         (new, old): (&Files<'a>, &Files<'a>),
@@ -51,22 +50,6 @@ impl LossMemo {
             self.outlines.entry(file.address()).or_insert_with(|| outline::of(file));
         }
     }
-
-    fn suspects_in(&mut self, new: Option<&SharedFile>, old: &SharedFile, direction: Direction) -> &[String] {
-        let key = (new.map(SharedFile::address), old.address(), direction);
-        if key.0 == Some(key.1) {
-            return &[];
-        }
-        if !self.suspects.contains_key(&key) {
-            let files = (&Vec::from_iter(new.map(|file| (None, file))), &vec![(None, old)]);
-            self.read(files);
-            let versions = self.versions(files, direction, &|_| true);
-            let is_suspect = |name: &&&str| versions.pairs(name).first().is_none_or(|pair| !pair.losses().is_empty());
-            let names = versions.old.keys().filter(is_suspect).map(ToString::to_string).collect();
-            self.suspects.insert(key, names);
-        }
-        &self.suspects[&key]
-    }
 }
 
 fn types<'a>(
@@ -75,11 +58,10 @@ fn types<'a>(
 ) -> Types<'a> {
     let mut all = Types::new();
     for (reference, file) in files {
-        for outline in file
-            .types
-            .iter()
-            .filter(|one| matches!(&*one.head.kind, "message" | "enum" | "group") && is_wanted(&one.head.name))
-        {
+        for outline in file.types.iter().filter(|one| {
+            matches!(one.category(), TypeCategory::Message | TypeCategory::Enum | TypeCategory::Group)
+                && is_wanted(&one.head.name)
+        }) {
             let name = &outline.head.name;
             let full_name = file.namespace.as_ref().map_or_else(|| name.clone(), |package| format!("{package}.{name}"));
             let numbered = outline.fields.iter().rev().filter_map(|field| Some((field.number?, field))).collect();
@@ -97,20 +79,13 @@ pub(super) fn of(
     (new, old): (&Files<'_>, &Files<'_>),
     direction: Direction,
     differences: &[Difference],
-    memo: &mut LossMemo,
+    memo: &mut OutlineCache,
 ) -> Vec<Cause> {
-    let partners: HashMap<_, _> = new.iter().copied().collect();
     let mut wanted = HashSet::new();
-    for (name, file) in old {
-        wanted.extend(memo.suspects_in(partners.get(name).copied(), file, direction).iter().cloned());
-    }
     for path in differences.iter().map(dotted_path) {
         // It may end with a oneof and a number.
         wanted.extend(path.rmatch_indices('.').take(2).map(|(dot, _)| path[..dot].to_owned()));
         wanted.insert(path);
-    }
-    if wanted.is_empty() {
-        return Vec::new();
     }
     memo.read((new, old));
     let versions = memo.versions((new, old), direction, &|name| wanted.contains(name));
@@ -131,8 +106,7 @@ pub(super) fn of(
             None => plain,
         })
     };
-    let losses = versions.new.keys().flat_map(|name| versions.pairs(name)).flat_map(Pair::losses);
-    differences.iter().filter_map(explained).chain(losses.take(MAX_DIFFERENCES)).collect()
+    differences.iter().filter_map(explained).collect()
 }
 
 fn package_change(new: &Outline, old: &Outline, direction: Direction) -> Cause {
@@ -201,45 +175,6 @@ impl Defined<'_> {
     }
 }
 
-/// Returns the names in the type of a field, without its label.
-fn type_words(field: &Declaration) -> Vec<&str> {
-    let words = field.kind.split([' ', '<', '>', ',']).map(|word| word.trim_start_matches('.'));
-    words.filter(|word| !matches!(*word, "" | "optional" | "required" | "repeated")).collect()
-}
-
-/// One version may write a name with more of its package than the other.
-fn has_same_type(new: &Declaration, old: &Declaration) -> bool {
-    let (new, old) = (type_words(new), type_words(old));
-    new.len() == old.len()
-        && new.iter().zip(old).all(|(new, old)| new.rsplit('.').zip(old.rsplit('.')).all(|(one, other)| one == other))
-}
-
-/// Returns a value of the writer's type that the reader's does not hold, although both have one encoding.
-fn unfit_value(reader: &Declaration, writer: &Declaration) -> Option<String> {
-    let (read, written) = (type_words(reader), type_words(writer));
-    if let (["map", read_key, _], ["map", written_key, _]) = (&read[..], &written[..])
-        && let Some(key) = unfit_scalar(read_key, written_key)
-    {
-        return Some(format!("{{\"{}\": null}}", key.trim_matches('"')));
-    }
-    unfit_scalar(read.last()?, written.last()?).map(str::to_owned)
-}
-
-fn unfit_scalar(reader: &str, writer: &str) -> Option<&'static str> {
-    match (writer, reader) {
-        ("int64" | "uint64", "int32" | "uint32") | ("sint64", "sint32") => Some("\"4294967301\""),
-        ("int32" | "int64", "uint32" | "uint64") | ("sfixed32", "fixed32") | ("sfixed64", "fixed64") => Some("-1"),
-        ("uint32", "int32") | ("fixed32", "sfixed32") => Some("4294967295"),
-        ("uint64", "int64") | ("fixed64", "sfixed64") => Some("\"18446744073709551615\""),
-        ("int32" | "int64" | "uint32" | "uint64", "bool") => Some("2"),
-        // The only named type that shares an encoding with these is an enum, which has 32 bits.
-        ("int64" | "uint64", name) if name.contains(char::is_uppercase) => Some("\"4294967301\""),
-        (name, "bool") if name.contains(char::is_uppercase) => Some("2"),
-        ("bytes", "string") => Some("\"/w==\""),
-        _ => None,
-    }
-}
-
 #[derive(Clone, Copy)]
 struct Pair<'a> {
     new: &'a Defined<'a>,
@@ -294,12 +229,17 @@ impl Pair<'_> {
             }
             (Some(new), Some(old)) if !is_about_presence && new.kind != old.kind => {
                 // A new number would lose the old values, and the field would be required all the same.
-                if has_same_type(new, old) && [new, old].iter().any(|one| one.kind.starts_with("required ")) {
-                    return self
-                        .narrowing(number, self.direction.arrange(new, old))
-                        .or(Some(self.type_change(number, "")));
+                let has_same_type = new.has_type_of(old, |_, _| false);
+                let (reader, writer) = self.direction.arrange(new.cardinality(), old.cardinality());
+                if has_same_type && [reader, writer].contains(&Cardinality::Required) {
+                    if writer == Cardinality::Required {
+                        return Some(self.type_change(number, ""));
+                    }
+                    let mut cause = self.type_change(number, ", so a reader refuses a message without it");
+                    cause.probe.route.clear();
+                    return Some(cause);
                 }
-                let is_changed = kind == Kind::FieldNumericLabelChanged || !has_same_type(new, old);
+                let is_changed = kind == Kind::FieldNumericLabelChanged || !has_same_type;
                 return is_changed.then(|| Cause {
                     edit: self.free_number().map(|free| Edit::Renumber(number, free)),
                     ..self.type_change(number, "")
@@ -334,92 +274,5 @@ impl Pair<'_> {
         };
         let next = highest(self.new).max(highest(self.old))?.checked_add(1)?;
         Some(if OF_LIBRARY.contains(&next) { OF_LIBRARY.end() + 1 } else { next })
-    }
-
-    fn losses(self) -> Vec<Cause> {
-        let numbers: HashMap<_, _> =
-            self.new.outline.fields.iter().filter_map(|field| Some((&field.name, field.number?))).collect();
-        let loss = |(&number, old): (&i32, &&Declaration)| match (
-            numbers.get(&old.name),
-            self.new.numbered.get(&number),
-        ) {
-            (Some(&moved), _) if moved != number => {
-                let sentence = |name: &str| {
-                    format!(
-                        "The number of {name} changes from {number} to {moved}, so its values are lost or read under another name."
-                    )
-                };
-                Some(Cause { kind: "NUMBER_CHANGED", ..self.cause(&old.name, &[number], sentence) })
-            }
-            (_, Some(new)) => self.narrowing(number, self.direction.arrange(new, old)),
-            _ if self.new.outline.reserves(number) || self.direction == Direction::Forward => None,
-            _ => {
-                let sentence = |name: &str| {
-                    format!(
-                        "{name} is removed and its number {number} is not reserved, so a later use would misread old values."
-                    )
-                };
-                Some(Cause {
-                    kind: "NUMBER_NOT_RESERVED",
-                    edit: Some(Edit::Reserve(number)),
-                    ..self.cause(&old.name, &[number], sentence)
-                })
-            }
-        };
-        self.old.numbered.iter().filter_map(loss).chain(self.unknown_symbol()).chain(self.first_constant()).collect()
-    }
-
-    /// The first constant of an enum is the value of a field that is not set.
-    fn first_constant(self) -> Option<Cause> {
-        let (new, old) = (self.new.outline.fields.first()?, self.old.outline.fields.first()?);
-        // Normalization sorts a negative constant before the zero with which an enum of proto3 begins.
-        let is_only_sorted = old.number? < 0 && new.number? == 0 && self.old.numbered.contains_key(&0);
-        if self.new.outline.head.kind != "enum" || new.number == old.number || new.name == old.name || is_only_sorted {
-            return None;
-        }
-        let sentence = |name: &str| {
-            format!("{name} replaces {} as the first constant, so a field that is not set reads differently.", old.name)
-        };
-        Some(Cause { kind: "DEFAULT_CHANGED", ..self.cause(&new.name, &[], sentence) })
-    }
-
-    fn unknown_symbol(self) -> Option<Cause> {
-        let (reader, writer) = self.direction.arrange(self.new, self.old);
-        let is_unknown = |number| !reader.numbered.contains_key(number);
-        let lacks_one = writer.outline.head.kind == "enum" && writer.numbered.keys().any(is_unknown);
-        lacks_one.then(|| Cause { kind: UNKNOWN_SYMBOL, ..Cause::default() })
-    }
-
-    fn narrowing(self, number: i32, (reader, writer): (&Declaration, &Declaration)) -> Option<Cause> {
-        if writer.kind.starts_with("repeated ") && !matches!(&*reader.facts.plain_type, "array" | "map") {
-            return Some(Cause {
-                kind: "REPEATED_READ_AS_SINGLE",
-                ..self.type_change(number, ", so a reader keeps one value at most")
-            });
-        }
-        if reader.kind.starts_with("required ") && !writer.kind.starts_with("required ") {
-            let mut cause = self.type_change(number, ", so a reader refuses a message without it");
-            cause.probe.route.clear();
-            return Some(Cause { kind: "REQUIRED_BY_READER", ..cause });
-        }
-        let defaults = [reader, writer].map(|field| field.attributes.get("default"));
-        // Normalization spells a number anew.
-        let [read, written] = defaults.map(|text| text.map(|text| text.parse::<f64>().map_err(|_| text)));
-        if defaults[0] != defaults[1]
-            && read != written
-            && !matches!((read, written), (Some(Ok(_)), Some(Err(_))) | (Some(Err(_)), Some(Ok(_))))
-        {
-            let sentence = |name: &str| {
-                format!("The default of {name} changes, so a message without the field reads differently.")
-            };
-            return Some(Cause {
-                kind: "DEFAULT_CHANGED",
-                ..self.cause(&self.new.numbered[&number].name, &[], sentence)
-            });
-        }
-        let value = unfit_value(reader, writer)?;
-        let mut cause = self.type_change(number, ", so some values do not fit the reader");
-        cause.probe.value = Some(value);
-        Some(Cause { kind: "VALUE_DOES_NOT_FIT", ..cause })
     }
 }

@@ -19,8 +19,12 @@ pub(super) fn check(scalar: &str, default: &str) -> Result<(), String> {
     if fits { Ok(()) } else { Err(format!("Could not parse default value: \"{default}\"")) }
 }
 
-/// Decimal, octal with a leading zero, or hexadecimal.
 fn integer(text: &str, least: i128, most: i128) -> bool {
+    parse_integer(text).is_some_and(|value| (least..=most).contains(&value))
+}
+
+/// Decimal, octal with a leading zero, or hexadecimal.
+pub(super) fn parse_integer(text: &str) -> Option<i128> {
     let (negative, digits) = text.strip_prefix('-').map_or((false, text), |digits| (true, digits));
     let (digits, radix) = match (digits.strip_prefix("0x"), digits.strip_prefix('0')) {
         (Some(digits), _) => (digits, 16),
@@ -29,7 +33,7 @@ fn integer(text: &str, least: i128, most: i128) -> bool {
     };
     let plain = !digits.starts_with(['+', '-']);
     let value = i128::from_str_radix(digits, radix).ok().filter(|_| plain);
-    value.map(|value| if negative { -value } else { value }).is_some_and(|value| (least..=most).contains(&value))
+    value.map(|value| if negative { -value } else { value })
 }
 
 fn floating(text: &str) -> bool {

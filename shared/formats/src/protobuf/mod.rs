@@ -20,6 +20,7 @@ mod groups;
 mod lex;
 mod limits;
 mod link;
+mod losses;
 mod message_place;
 mod model;
 pub(crate) mod name_tree;

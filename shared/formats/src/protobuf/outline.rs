@@ -117,7 +117,7 @@ fn declaration(name: &str, kind: &str, options: &[Opt]) -> Declaration {
     declared
 }
 
-fn labelled(label: Option<Label>, kind: &str) -> String {
+pub(super) fn labelled(label: Option<Label>, kind: &str) -> String {
     label.map_or_else(|| kind.to_owned(), |label| format!("{} {kind}", label.name()))
 }
 

@@ -1,6 +1,7 @@
 //! What the schemas of a tree of files have in common, so that each file is parsed once and each pair of types is compared once.
 
-use super::causes::LossMemo;
+use super::causes::OutlineCache;
+use super::losses::HarmlessPairs;
 use super::pair_memo::PairMemo;
 use super::shared_file::{Import, ProtobufFile, SharedFile, read};
 use crate::SchemaError;
@@ -18,7 +19,8 @@ pub(super) struct Pooled {
     /// A number for each file with all that it imports.
     linked: HashMap<(usize, Vec<Option<usize>>), usize>,
     pub(super) pairs: PairMemo,
-    pub(super) losses: LossMemo,
+    pub(super) outlines: OutlineCache,
+    pub(super) harmless_pairs: HarmlessPairs,
 }
 
 impl FilePool {

@@ -16,7 +16,9 @@ use super::descriptor::FileDescriptor;
 use super::features::{self, Purpose};
 use super::findings::Report;
 use super::link::Linker;
+use super::losses::{HarmlessPairs, LinkedFile, LossSearch};
 use super::model::{File, Syntax, Type};
+use super::names::Origin;
 use super::oneofs::Rules;
 use super::{
     built_in, check, compat, editions, groups, normalize, size, tags, text, to_descriptor, type_name,
@@ -151,11 +153,60 @@ impl ProtobufSchema {
         direction: Direction,
         differences: &[Difference],
     ) -> Vec<Cause> {
+        if differences.is_empty() {
+            return Vec::new();
+        }
         let files = (&self.changed_files(old, texts), &old.changed_files(self, (texts.1, texts.0)));
         match self.pool_with(old) {
-            Some(pool) => causes::of(files, direction, differences, &mut pool.lock().losses),
-            None => causes::of(files, direction, differences, &mut causes::LossMemo::default()),
+            Some(pool) => causes::of(files, direction, differences, &mut pool.lock().outlines),
+            None => causes::of(files, direction, differences, &mut causes::OutlineCache::default()),
         }
+    }
+
+    /// Adds the changes since `old` that harm records.
+    pub(crate) fn find_losses(
+        &self,
+        old: &Self,
+        direction: Direction,
+        budget: &mut Budget,
+        losses: &mut Vec<Cause>,
+    ) -> Result<(), Exceeded> {
+        let [new_on_wire, old_on_wire] = [self, old].map(|schema| {
+            let applied = schema.with_features_applied(Purpose::Comparison);
+            if schema.has_groups() { applied.with_groups_expanded() } else { applied }
+        });
+        let pool = new_on_wire.pool_with(&old_on_wire);
+        let [new, old] = [(self, &new_on_wire), (old, &old_on_wire)].map(|(written, on_wire)| LinkedFile {
+            file: &written.inner.file,
+            imports: &written.inner.references,
+            linker: on_wire.linker(),
+            identities: pool.and_then(|_| on_wire.identities()),
+        });
+        let has_identities = new.identities.is_some() && old.identities.is_some();
+        let search = LossSearch { new, old, direction };
+        match pool {
+            Some(pool) if has_identities => search.run(&mut pool.lock().harmless_pairs, budget, losses),
+            _ => search.run(&mut HarmlessPairs::default(), budget, losses),
+        }
+    }
+
+    fn has_groups(&self) -> bool {
+        let files = self.inner.references.iter().map(|import| &import.file).chain([&self.inner.file]);
+        let types = files.filter(|file| file.syntax != Some(Syntax::Proto3)).flat_map(|file| file.all_types());
+        types.filter_map(Type::message).any(|message| {
+            !message.groups.is_empty() || message.oneofs.items.iter().any(|oneof| !oneof.groups.is_empty())
+        })
+    }
+
+    /// The imports that define any of these full names, each as a schema of its own.
+    pub(crate) fn imports_defining(&self, full_names: &[String]) -> Vec<Self> {
+        let linker = self.linker();
+        let origins: HashSet<_> = full_names.iter().filter_map(|name| Some(linker.type_of(name)?.origin)).collect();
+        let references = &self.inner.references;
+        let defining = references.iter().enumerate().filter(|(index, _)| origins.contains(&Origin::Reference(*index)));
+        let inners =
+            defining.map(|(_, import)| Inner::new(Arc::clone(&import.file), String::new(), Arc::clone(references)));
+        inners.map(|inner| Self { inner: Arc::new(inner), targets: Arc::default() }).collect()
     }
 
     /// The names of the fields of all messages at the top, without those in oneofs.

@@ -36,7 +36,7 @@ impl<'t> TypeKind<'t> {
 }
 
 impl Group {
-    fn of(scalar: &str) -> Self {
+    pub(super) fn of(scalar: &str) -> Self {
         match scalar {
             "sint32" | "sint64" => Self::Signed,
             "string" | "bytes" => Self::Text,

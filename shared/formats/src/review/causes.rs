@@ -2,8 +2,11 @@
 
 use super::{links, pairing};
 use crate::avro::causes::{OldName, OldNames};
-use crate::cause::{Cause, Direction, UNKNOWN_SYMBOL};
-use crate::{Budget, Difference, NamedText, Schema, SchemaType, avro::AvroSchema, json};
+use crate::cause::{Cause, Direction};
+use crate::difference::AnyDifferenceKind;
+use crate::loss_kind::LossKind;
+use crate::protobuf::difference_kind::ProtobufDifferenceKind;
+use crate::{Budget, Difference, Exceeded, NamedText, Policy, Schema, SchemaType, avro::AvroSchema, json};
 use std::collections::HashSet;
 
 /// The steps that a server spends on the sentence about one refusal, with reading both schemas.
@@ -23,7 +26,8 @@ pub struct Causes {
     pub has_unknown_symbols: bool,
 }
 
-/// Explains the `differences` that a check has found in one direction.
+/// Explains the `differences` that a check has found in one direction. If the budget ends, the last loss is
+/// [`LossKind::Undecided`]. No policy is given, so a property that the writer does not declare is no loss.
 pub fn causes(
     new: Version<'_>,
     old: Version<'_>,
@@ -31,32 +35,105 @@ pub fn causes(
     differences: &[Difference],
     budget: &mut Budget,
 ) -> Causes {
-    let mut all = match (new.0, old.0) {
-        (Schema::Avro(after), Schema::Avro(before)) => {
-            let found = after.causes(before, direction, &old_names(before, after), budget);
-            in_references(found, new.1)
+    let mut causes = PairAnalysis { new, old, direction, policy: Policy::Lenient }.explain(differences, budget);
+    causes.losses.retain(|loss| loss.loss_kind() != Some(LossKind::UnknownSymbol));
+    causes
+}
+
+/// Two versions, of which one reads the records of the other.
+#[doc(hidden)]
+#[derive(Clone, Copy)]
+pub struct PairAnalysis<'a> {
+    pub new: Version<'a>,
+    pub old: Version<'a>,
+    pub direction: Direction,
+    pub policy: Policy,
+}
+
+impl PairAnalysis<'_> {
+    /// As [`causes`], with each symbol that old readers lack among the losses.
+    pub fn explain(self, differences: &[Difference], budget: &mut Budget) -> Causes {
+        let Self { new, old, direction, .. } = self;
+        let mut all = match (new.0, old.0) {
+            (Schema::Json(after), Schema::Json(before)) => {
+                json::causes::of((after.text(), new.1), (before.text(), old.1), direction, differences, budget)
+            }
+            (Schema::Protobuf(after), Schema::Protobuf(before)) => {
+                after.causes(before, (new.1, old.1), direction, differences)
+            }
+            _ => Vec::new(),
+        };
+        // Every loss of JSON Schema is an incompatibility, and would be dropped below.
+        let is_refused_json = !differences.is_empty() && new.0.schema_type() == SchemaType::Json;
+        if !is_refused_json && let Err(exceeded) = self.find_harms(&self.guess_renames(), budget, &mut all) {
+            all.push(Cause::undecided(&format!("it {exceeded}")));
         }
-        (Schema::Json(after), Schema::Json(before)) => {
-            json::causes::of((after.text(), new.1), (before.text(), old.1), direction, differences, budget)
+        let has_unknown_symbols = all.iter().any(|cause| cause.loss_kind() == Some(LossKind::UnknownSymbol));
+        let mut seen = HashSet::new();
+        // A definition of JSON Schema has another name at each use.
+        all.retain(|cause| {
+            seen.insert((
+                cause.kind,
+                cause.site.clone(),
+                (!is_refused_json || cause.site.owner.is_empty()).then(|| cause.sentence.clone()),
+            ))
+        });
+        let (mut breaks, mut losses): (Vec<_>, Vec<_>) = all.into_iter().partition(|cause| cause.difference.is_some());
+        if breaks.is_empty() || differences.is_empty() {
+            breaks = differences.iter().map(|difference| Cause::plain(difference, direction)).collect();
         }
-        (Schema::Protobuf(after), Schema::Protobuf(before)) => {
-            after.causes(before, (new.1, old.1), direction, differences)
-        }
-        _ => Vec::new(),
-    };
-    let has_unknown_symbols = all.iter().any(|one| one.kind == UNKNOWN_SYMBOL);
-    all.retain(|one| one.kind != UNKNOWN_SYMBOL);
-    let mut seen = HashSet::new();
-    // A definition of JSON Schema has another name at each use.
-    let detail = |one: &Cause| (!one.site.owner.starts_with('#')).then(|| one.sentence.clone());
-    all.retain(|one| seen.insert((one.kind, one.site.clone(), detail(one))));
-    let (mut breaks, mut losses): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| one.difference.is_some());
-    if breaks.is_empty() || differences.is_empty() {
-        breaks = differences.iter().map(|one| Cause::plain(one, direction)).collect();
+        let broken: HashSet<_> = breaks.iter().map(|cause| &cause.site).collect();
+        losses.retain(|loss| match loss.loss_kind() {
+            // Between two versions, this is a rename.
+            Some(LossKind::NumberReused) => false,
+            Some(kind) if kind.is_incompatibility() => differences.is_empty(),
+            _ => !broken.contains(&loss.site),
+        });
+        Causes { breaks, losses, has_unknown_symbols }
     }
-    let broken: HashSet<_> = breaks.iter().map(|one| &one.site).collect();
-    losses.retain(|one| !broken.contains(&one.site));
-    Causes { breaks, losses, has_unknown_symbols }
+
+    /// Whether the reader is proven to read every record, although the check has found these differences.
+    pub fn reads_every_record(self, differences: &[Difference], budget: &mut Budget) -> bool {
+        use ProtobufDifferenceKind::{FieldNumericLabelChanged, OneofFieldRemoved, RequiredFieldRemoved};
+        let may_be_harmless = |difference: &Difference| {
+            matches!(
+                difference.kind.0,
+                AnyDifferenceKind::Json(_)
+                    | AnyDifferenceKind::Protobuf(FieldNumericLabelChanged | OneofFieldRemoved | RequiredFieldRemoved)
+            )
+        };
+        let mut harms = Vec::new();
+        differences.iter().all(may_be_harmless)
+            && self.find_harms(&OldNames::new(), budget, &mut harms).is_ok()
+            && harms
+                .iter()
+                .all(|harm| matches!(harm.loss_kind(), Some(LossKind::NumberNotReserved | LossKind::NumberReused)))
+    }
+
+    /// The one analysis behind every report. It adds all that happens to records to `harms`, whatever the check says.
+    pub(super) fn find_harms(
+        self,
+        old_names: &OldNames,
+        budget: &mut Budget,
+        harms: &mut Vec<Cause>,
+    ) -> Result<(), Exceeded> {
+        match (self.new.0, self.old.0) {
+            (Schema::Avro(new), Schema::Avro(old)) => {
+                harms.extend(in_references(new.causes(old, self.direction, old_names, budget)?, self.new.1));
+                Ok(())
+            }
+            (Schema::Json(new), Schema::Json(old)) => new.find_losses(old, self.direction, self.policy, budget, harms),
+            (Schema::Protobuf(new), Schema::Protobuf(old)) => new.find_losses(old, self.direction, budget, harms),
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) fn guess_renames(self) -> OldNames {
+        match (self.new.0, self.old.0) {
+            (Schema::Avro(new), Schema::Avro(old)) => old_names(old, new),
+            _ => OldNames::new(),
+        }
+    }
 }
 
 /// A field that has become optional or wider under its new name counts as renamed, too.

@@ -5,6 +5,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use registrar_model::SchemaType;
 
 use crate::SchemaError;
+use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, SubschemaRole, TypeOutline};
 use crate::search::PathSteps;
 
@@ -101,7 +102,7 @@ impl<'a> Tree<'a, '_> {
     fn add_named_types(&mut self, outline: &'a Outline) -> Result<(), SchemaError> {
         let types = NamedTypes::of(outline);
         let mut shown = HashSet::new();
-        for root in outline.types.iter().filter(|one| one.head.kind != "file") {
+        for root in outline.types.iter().filter(|one| one.category() != TypeCategory::File) {
             let mut waiting = vec![(0, root, None)];
             while let Some((depth, owner, field)) = waiting.pop() {
                 let declaration: &Declaration = field.unwrap_or(&owner.head);
@@ -115,7 +116,7 @@ impl<'a> Tree<'a, '_> {
                 if field.is_none() && !owner.fields.is_empty() {
                     waiting.extend(owner.fields.iter().rev().map(|field| (depth + 1, owner, Some(field))));
                 } else {
-                    let used = declaration.kind.split(['<', '>', ',', ' ', '(', ')']).rev();
+                    let used = declaration.type_names().rev();
                     let used = used.filter_map(|name| types.find(name, &owner.head.name));
                     waiting.extend(used.map(|used| (depth + 1, used, None)));
                 }
@@ -136,7 +137,7 @@ struct NamedTypes<'a> {
 impl<'a> NamedTypes<'a> {
     fn of(outline: &'a Outline) -> Self {
         let has_scopes = outline.schema_type == SchemaType::Protobuf;
-        let named = outline.types.iter().filter(|one| one.head.kind != "extend");
+        let named = outline.types.iter().filter(|one| one.category() != TypeCategory::Extend);
         Self {
             by_name: named.map(|one| (one.head.name.as_str(), one)).collect(),
             package: outline.namespace.as_deref().filter(|_| has_scopes).unwrap_or_default(),

@@ -5,8 +5,10 @@ use std::collections::{BTreeMap, HashSet};
 use registrar_model::SchemaType;
 
 use super::lint_rule::{Lint, LintRule};
-use super::pairing;
+use super::{pairing, resolved_outline};
+use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
+use crate::{Schema, SchemaError};
 
 /// Returns what `new` does wrong, alone or after `history`, whose oldest version is first.
 pub fn lint(history: &[Outline], new: &Outline) -> Vec<Lint> {
@@ -17,7 +19,7 @@ pub fn lint(history: &[Outline], new: &Outline) -> Vec<Lint> {
         let mut lints = Vec::new();
         let types = pairing::types(old, new);
         // An `extend` block cannot reserve numbers.
-        for (before, after) in types.kept.into_iter().filter(|(_, after)| after.head.kind != "extend") {
+        for (before, after) in types.kept.into_iter().filter(|(_, after)| after.category() != TypeCategory::Extend) {
             let fields = pairing::fields(before, after);
             lints.extend(numbers(before, after).into_iter().chain(reservations(before, after)));
             lints.extend(
@@ -34,10 +36,61 @@ pub fn lint(history: &[Outline], new: &Outline) -> Vec<Lint> {
         }
         found.extend(lints.into_iter().map(|lint| Lint { earlier: Some(index), ..lint }));
     }
-    found.extend(new.types.iter().filter(|one| one.head.kind == "record").flat_map(missing_defaults));
+    found.extend(new.types.iter().filter(|one| one.category() == TypeCategory::Record).flat_map(missing_defaults));
     let mut seen = HashSet::new();
     found.retain(|lint| seen.insert((lint.path.clone(), lint.message.clone())));
     found
+}
+
+/// As [`lint`], without the findings against earlier versions that the latest version has too.
+#[doc(hidden)]
+pub fn introduced_lints(history: &[Outline], new: &Outline) -> Vec<Lint> {
+    let mut lints = lint(history, new);
+    let Some((latest, older)) = history.split_last() else { return lints };
+    let is_against_older = |lint: &Lint| lint.earlier.is_some_and(|index| index < older.len());
+    if lints.iter().any(is_against_older) {
+        let known: HashSet<_> = lint(older, latest).into_iter().map(|lint| (lint.path, lint.message)).collect();
+        lints.retain(|lint| !is_against_older(lint) || !known.contains(&(lint.path.clone(), lint.message.clone())));
+    }
+    lints
+}
+
+/// As [`lint`], for parsed schemas. A Protobuf type is also compared if it has moved into or out of an import. If there is an earlier
+/// version, a record that it lacks needs no defaults.
+#[doc(hidden)]
+pub fn lint_schemas(earlier: &[Schema], new: &Schema) -> Result<Vec<Lint>, SchemaError> {
+    let mut history = earlier.iter().map(resolved_outline).collect::<Result<Vec<_>, _>>()?;
+    let mut outline = resolved_outline(new)?;
+    if let Some(latest) = history.last() {
+        add_moved_types(&mut outline, new, latest)?;
+    }
+    for (old_outline, old) in history.iter_mut().zip(earlier) {
+        add_moved_types(old_outline, old, &outline)?;
+    }
+    let mut lints = lint(&history, &outline);
+    if let Some(latest) = history.last() {
+        let new_types = pairing::types(latest, &outline).added;
+        let exempt: HashSet<_> = new_types.into_iter().flat_map(missing_defaults).map(|lint| lint.path).collect();
+        lints.retain(|lint| lint.rule != LintRule::NoDefault || !exempt.contains(&lint.path));
+    }
+    Ok(lints)
+}
+
+/// Adds to the outline of `schema` the types that it imports, and that the `other` version defines itself.
+fn add_moved_types(outline: &mut Outline, schema: &Schema, other: &Outline) -> Result<(), SchemaError> {
+    let Schema::Protobuf(file) = schema else { return Ok(()) };
+    let missing: HashSet<_> =
+        pairing::types(other, outline).removed.iter().map(|missing| missing.head.name.clone()).collect();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let prefix = other.namespace.as_ref().map(|package| format!("{package}.")).unwrap_or_default();
+    let full_names: Vec<_> = missing.iter().map(|name| format!("{prefix}{name}")).collect();
+    for import in file.imports_defining(&full_names) {
+        let imported = resolved_outline(&Schema::Protobuf(import))?;
+        outline.types.extend(imported.types.into_iter().filter(|moved| missing.contains(&moved.head.name)));
+    }
+    Ok(())
 }
 
 fn numbers(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
@@ -85,7 +138,7 @@ fn reused_name(path: String, old: &Declaration, new: &Declaration, interrupted: 
         _ if old.name != new.name => return None,
         Some(number) if old.number != new.number => format!("the name had number {number}; take a new name"),
         // An early version of a Protobuf file is read without its imports, so its names are as they were written.
-        Some(_) if old.kind == new.kind || super::wire_lint::is_same_type(&old.kind, &new.kind, |_, _| false) => {
+        Some(_) if old.cardinality() == new.cardinality() && old.has_type_of(new, |_, _| false) => {
             return None;
         }
         _ if old.kind != new.kind && interrupted.contains(&path) => {

@@ -1,4 +1,4 @@
-//! Schemas for people who review them: outlines, changes by field, lints, causes. No answer of the registry depends on this.
+//! Schemas for people who review them: outlines, changes by field, lints, causes. No compatibility verdict depends on this.
 //!
 //! ```
 //! use registrar_formats::{Strictness, parse, review};
@@ -19,6 +19,7 @@ mod ineffective;
 mod inspect;
 mod lint;
 mod lint_rule;
+mod losses;
 mod mismatch;
 mod normal_form;
 mod pairing;
@@ -28,14 +29,21 @@ mod spelling;
 mod wire_lint;
 
 pub use crate::cause::{Cause, Direction, Edit, Probe, Site, Step};
+pub use crate::declared_type::{Cardinality, TypeCategory};
+pub use crate::loss_kind::LossKind;
 pub use crate::outline::{Declaration, Facts, Links, Outline, SubschemaRole, TypeOutline};
+#[doc(hidden)]
+pub use causes::PairAnalysis;
 pub use causes::{ADVICE_STEPS, Causes, Version, causes};
 pub use changes::{Change, FirstChanges, changes, first_changes};
 pub use field_tree::{TreeRow, field_tree};
 pub use ineffective::ineffective_attributes;
 pub use inspect::{Fingerprints, field_at, fingerprints, links, outline};
 pub use lint::lint;
+#[doc(hidden)]
+pub use lint::{introduced_lints, lint_schemas};
 pub use lint_rule::{Lint, LintRule};
+pub use losses::{DATA_LOSS_RULE, Loss, Losses, drift, losses};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
 

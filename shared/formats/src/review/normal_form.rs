@@ -2,6 +2,7 @@
 
 use super::wire_lint::CONSTANTS;
 use super::{Outline, outline, pairing};
+use crate::declared_type::TypeCategory;
 use crate::outline::Declaration;
 use crate::{Schema, SchemaError};
 use std::collections::HashMap;
@@ -33,7 +34,7 @@ pub fn resolved_outline(schema: &Schema) -> Result<Outline, SchemaError> {
         for field in &mut one.fields {
             if let Some(kind) = kinds.get(&(one.head.name.clone(), field.name.clone())) {
                 field.kind.clone_from(kind);
-                let constants = kind.trim_end_matches('>').split_once('.').and_then(|(_, name)| constants_of(name));
+                let constants = field.type_names().next_back().and_then(|name| constants_of(name.strip_prefix('.')?));
                 field.attributes.extend(constants.map(|all| (CONSTANTS.to_owned(), all)));
             }
         }
@@ -51,7 +52,7 @@ pub fn enums_with_moved_default(schema: &Schema) -> Vec<String> {
     let [written, normal] = [file, &normal].map(crate::protobuf::ProtobufSchema::outline);
     let mut pairs = pairing::types(&written, &normal).kept;
     pairs.retain(|(one, other)| {
-        one.head.kind == "enum"
+        one.category() == TypeCategory::Enum
             && one.fields.first().map(|first| first.number) != other.fields.first().map(|first| first.number)
     });
     pairs.into_iter().map(|(one, _)| one.head.name.clone()).collect()

@@ -4,6 +4,7 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::hash::Hash;
 use std::ptr;
 
+use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
 
 pub(super) struct Pairing<'a, T> {
@@ -99,7 +100,7 @@ pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declarat
             let likeness = if is_clear { Likeness::Clear } else { Likeness::Position };
             found.push(Rename { owner, field: None, old_name: &before.head.name, likeness });
         }
-        if owner.head.kind != "record" {
+        if owner.category() != TypeCategory::Record {
             continue;
         }
         let positions: HashMap<_, usize> =

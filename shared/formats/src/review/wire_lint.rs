@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use super::lint_rule::{Lint, LintRule};
 use super::pairing;
+use crate::declared_type::{Cardinality, TypeCategory};
 use crate::outline::{Declaration, Outline, TypeOutline};
 
 /// The attribute of a field that lists the constants of its enum.
@@ -25,9 +26,9 @@ pub(super) fn changes(old: &Outline, new: &Outline) -> Vec<Lint> {
     }
     for (before, after) in pairing::types(old, new).kept {
         found.extend(dropped_reservations(before, after));
-        match after.head.kind.as_str() {
-            "service" => found.extend(calls(before, after)),
-            "enum" => found.extend(first_value(before, after)),
+        match after.category() {
+            TypeCategory::Service => found.extend(calls(before, after)),
+            TypeCategory::Enum => found.extend(first_value(before, after)),
             _ => found.extend(fields(before, after)),
         }
     }
@@ -38,40 +39,19 @@ fn attribute<'a>(one: &'a Declaration, name: &str) -> Option<&'a str> {
     one.attributes.get(name).map(String::as_str)
 }
 
-/// Returns the cardinality, and the type without it.
-fn split(field: &Declaration) -> (&str, &str) {
-    match field.kind.split_once(' ') {
-        _ if field.kind.starts_with("map<") => ("repeated", &field.kind),
-        Some(("optional", name)) => ("single", name),
-        Some(parts) => parts,
-        None => ("single", &field.kind),
-    }
-}
-
-fn is_read_as(old: &str, new: &str) -> bool {
-    is_same_type(old, new, |old, new| {
+fn is_read_as(old: &Declaration, new: &Declaration) -> bool {
+    old.has_type_of(new, |old, new| {
         (old, new) == ("string", "bytes")
             || INTERCHANGEABLE.iter().any(|group| group.contains(&old) && group.contains(&new))
     })
-}
-
-/// Compares the names in two types one by one. A name without a dot in front may be the end of the other.
-pub(super) fn is_same_type(old: &str, new: &str, also: fn(&str, &str) -> bool) -> bool {
-    let [old, new] = [old, new].map(|kind| kind.split([' ', ',', '<', '>', '(', ')']).collect::<Vec<_>>());
-    let shortens = |short: &str, long: &str| long.strip_suffix(short).is_some_and(|rest| rest.ends_with('.'));
-    let agree = |(&old, &new): (&&str, &&str)| old == new || shortens(old, new) || shortens(new, old) || also(old, new);
-    old.len() == new.len() && old.iter().zip(&new).all(agree)
 }
 
 /// Records have only the numbers of an enum, so it may move if it keeps its own name and all its constants.
 fn has_moved_enum(old: &Declaration, new: &Declaration) -> bool {
     let Some((before, after)) = attribute(old, CONSTANTS).zip(attribute(new, CONSTANTS)) else { return false };
     let kept: BTreeSet<_> = after.split(' ').collect();
-    let [old, new] = [old, new].map(|field| split(field).1);
-    // In a map, the type of the keys stands before the first dot.
-    let has_same_ends =
-        old.split('.').next() == new.split('.').next() && old.rsplit('.').next() == new.rsplit('.').next();
-    has_same_ends && before.split(' ').all(|constant| kept.contains(constant))
+    let has_same_names = old.has_type_of(new, |old, new| old.rsplit('.').next() == new.rsplit('.').next());
+    has_same_names && before.split(' ').all(|constant| kept.contains(constant))
 }
 
 fn fields(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
@@ -79,21 +59,22 @@ fn fields(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
     let mut found = Vec::new();
     for field in &new.fields {
         let mut report = |rule: LintRule, message| found.push(rule.at(new.path_of(field), message));
-        let (cardinality, kind) = split(field);
+        let cardinality = field.cardinality();
         let Some(earlier) = before.remove(&field.number) else {
-            if cardinality == "required" {
+            if cardinality == Cardinality::Required {
                 report(LintRule::CardinalityChanged, "old records lack it; make it optional".to_owned());
             }
             continue;
         };
-        let (old_cardinality, old_kind) = split(earlier);
+        let old_cardinality = earlier.cardinality();
+        let old_kind = earlier.unlabelled_type();
         if old_cardinality != cardinality {
             report(
                 LintRule::CardinalityChanged,
                 format!("it was {old_cardinality}, and is {cardinality}; add a new field instead"),
             );
         }
-        if !is_read_as(old_kind, kind) && !has_moved_enum(earlier, field) {
+        if !is_read_as(earlier, field) && !has_moved_enum(earlier, field) {
             report(LintRule::TypeChanged, format!("its type was {old_kind}; add a new field instead"));
         }
         for (rule, name) in [(LintRule::DefaultChanged, "default"), (LintRule::OneofChanged, "oneof")] {
@@ -105,7 +86,7 @@ fn fields(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
             }
         }
     }
-    for removed in before.into_values().filter(|field| split(field).0 == "required") {
+    for removed in before.into_values().filter(|field| field.cardinality() == Cardinality::Required) {
         found.push(LintRule::CardinalityChanged.at(new.path_of(removed), "old readers require it; keep it".to_owned()));
     }
     found
@@ -125,7 +106,7 @@ fn calls(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
         |call| attribute(call, "options")?.split(", ").find(|option| option.starts_with("idempotency_level"));
     let mut found = Vec::new();
     for (before, after) in pairing::fields(old, new).kept {
-        if !is_read_as(&before.kind, &after.kind) {
+        if !is_read_as(before, after) {
             found.push(
                 LintRule::RpcChanged.at(new.path_of(after), format!("it was {}; add a new call instead", before.kind)),
             );

@@ -1,0 +1,252 @@
+//! What the bytes of an Avro value mean, by its `logicalType` or by the `connect.name` of Kafka Connect and Debezium.
+
+use super::logical;
+use super::model::{Graph, NodeId, SchemaKind};
+use super::outline::prop;
+use super::primitive::Primitive;
+use crate::cause::brief;
+use crate::json_text::Value;
+use crate::loss_kind::LossKind;
+use crate::number::decimal::Decimal;
+
+#[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+enum TimeUnit {
+    Years,
+    Days,
+    Milliseconds,
+    Microseconds,
+    Nanoseconds,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
+enum TimeOrigin {
+    /// Connect and Debezium have one name for instants and local times.
+    #[strum(serialize = "since 1970")]
+    Epoch,
+    #[strum(serialize = "since 1970 in UTC")]
+    UtcEpoch,
+    #[strum(serialize = "since 1970 in local time")]
+    LocalEpoch,
+    #[strum(serialize = "since midnight")]
+    Midnight,
+    #[strum(serialize = "of the calendar")]
+    Calendar,
+    #[strum(serialize = "of a duration")]
+    Duration,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Meaning<'a> {
+    Plain,
+    Decimal {
+        precision: Option<i32>,
+        scale: i32,
+    },
+    Time(TimeUnit, TimeOrigin),
+    /// A string with a syntax, which is the same string without its annotation.
+    Text(&'static str),
+    /// Bytes with a layout.
+    Binary(&'a str),
+    /// A name that only some consumers know.
+    Custom(&'a str),
+}
+
+/// How a value that the reader can decode is harmed.
+pub(super) struct Misreading {
+    pub(super) kind: LossKind,
+    /// A clause with both readings.
+    pub(super) effect: String,
+    /// A value that shows it, as JSON.
+    pub(super) value: Option<String>,
+}
+
+/// A type that is no union.
+#[derive(Clone, Copy)]
+pub(super) struct AnnotatedType<'a> {
+    pub(super) graph: &'a Graph,
+    pub(super) id: NodeId,
+}
+
+impl<'a> AnnotatedType<'a> {
+    fn property(self, name: &str) -> Option<Value<'a>> {
+        prop(&self.graph.node(self.id).props, name)
+    }
+
+    fn primitive(self) -> Option<Primitive> {
+        if let SchemaKind::Primitive(primitive) = self.graph.kind(self.id) { Some(*primitive) } else { None }
+    }
+
+    /// Readers ignore a logical type that is not valid for its type.
+    fn logical_meaning(self) -> Option<Meaning<'a>> {
+        let name = self.property("logicalType")?.as_str()?;
+        if logical::fits(self.graph, self.id, name).is_none() {
+            return Some(Meaning::Custom(name));
+        }
+        if let Some((precision, scale)) = logical::valid(self.graph, self.id)?.decimal {
+            return Some(Meaning::Decimal { precision: Some(precision), scale });
+        }
+        Some(match name {
+            "date" => Meaning::Time(TimeUnit::Days, TimeOrigin::Epoch),
+            "time-millis" => Meaning::Time(TimeUnit::Milliseconds, TimeOrigin::Midnight),
+            "time-micros" => Meaning::Time(TimeUnit::Microseconds, TimeOrigin::Midnight),
+            "timestamp-millis" => Meaning::Time(TimeUnit::Milliseconds, TimeOrigin::UtcEpoch),
+            "timestamp-micros" => Meaning::Time(TimeUnit::Microseconds, TimeOrigin::UtcEpoch),
+            "timestamp-nanos" => Meaning::Time(TimeUnit::Nanoseconds, TimeOrigin::UtcEpoch),
+            "local-timestamp-millis" => Meaning::Time(TimeUnit::Milliseconds, TimeOrigin::LocalEpoch),
+            "local-timestamp-micros" => Meaning::Time(TimeUnit::Microseconds, TimeOrigin::LocalEpoch),
+            "local-timestamp-nanos" => Meaning::Time(TimeUnit::Nanoseconds, TimeOrigin::LocalEpoch),
+            "uuid" if self.primitive().is_some() => Meaning::Text("a UUID"),
+            "uuid" | "duration" | "big-decimal" => Meaning::Binary(name),
+            _ => Meaning::Custom(name),
+        })
+    }
+
+    fn connect_meaning(self) -> Option<Meaning<'a>> {
+        const PACKAGES: [&str; 3] = ["org.apache.kafka.connect.data.", "io.debezium.time.", "io.debezium.data."];
+        let name = self.property("connect.name")?.as_str()?;
+        let parameter = |name| {
+            let value = self.property("connect.parameters")?.get(name)?;
+            value.as_str().or(value.as_number())?.parse().ok()
+        };
+        Some(match PACKAGES.iter().find_map(|package| name.strip_prefix(package))? {
+            "Decimal" => {
+                Meaning::Decimal { precision: parameter("connect.decimal.precision"), scale: parameter("scale")? }
+            }
+            "Year" => Meaning::Time(TimeUnit::Years, TimeOrigin::Calendar),
+            "Date" => Meaning::Time(TimeUnit::Days, TimeOrigin::Epoch),
+            "Time" => Meaning::Time(TimeUnit::Milliseconds, TimeOrigin::Midnight),
+            "MicroTime" => Meaning::Time(TimeUnit::Microseconds, TimeOrigin::Midnight),
+            "NanoTime" => Meaning::Time(TimeUnit::Nanoseconds, TimeOrigin::Midnight),
+            "Timestamp" => Meaning::Time(TimeUnit::Milliseconds, TimeOrigin::Epoch),
+            "MicroTimestamp" => Meaning::Time(TimeUnit::Microseconds, TimeOrigin::Epoch),
+            "NanoTimestamp" => Meaning::Time(TimeUnit::Nanoseconds, TimeOrigin::Epoch),
+            "MicroDuration" => Meaning::Time(TimeUnit::Microseconds, TimeOrigin::Duration),
+            "NanoDuration" => Meaning::Time(TimeUnit::Nanoseconds, TimeOrigin::Duration),
+            "ZonedTimestamp" | "IsoTimestamp" => Meaning::Text("an ISO timestamp"),
+            "ZonedTime" | "IsoTime" => Meaning::Text("an ISO time"),
+            "IsoDate" => Meaning::Text("an ISO date"),
+            "Interval" => Meaning::Text("an ISO duration"),
+            "Uuid" => Meaning::Text("a UUID"),
+            "Json" => Meaning::Text("JSON"),
+            "Xml" => Meaning::Text("XML"),
+            "Enum" | "EnumSet" => return None,
+            _ => Meaning::Custom(name),
+        })
+    }
+
+    /// The meaning for consumers that prefer the logical type, and for those that prefer the name of Connect.
+    fn meanings(self) -> [Meaning<'a>; 2] {
+        let logical = self.logical_meaning();
+        let connect = self.connect_meaning();
+        [logical.or(connect), connect.or(logical)].map(|meaning| meaning.unwrap_or(Meaning::Plain))
+    }
+
+    /// The bits that Connect keeps of an `int`.
+    fn connect_bits(self) -> u32 {
+        match self.property("connect.type").and_then(Value::as_str) {
+            Some("int8") => 8,
+            Some("int16") => 16,
+            _ => 32,
+        }
+    }
+
+    fn describe(self, meaning: Meaning<'_>) -> String {
+        match meaning {
+            Meaning::Plain => format!("plain {}", self.graph.kind(self.id).type_name()),
+            Meaning::Decimal { scale, .. } => format!("a decimal of scale {scale}"),
+            Meaning::Time(unit, origin) => format!("{unit} {origin}"),
+            Meaning::Text(name) => name.to_owned(),
+            Meaning::Binary(name) | Meaning::Custom(name) => brief(name),
+        }
+    }
+
+    /// A short name such as `decimal(9, 2)`, if the type has an annotation.
+    pub(super) fn annotation(self) -> Option<String> {
+        match self.meanings()[0] {
+            Meaning::Plain => None,
+            Meaning::Decimal { precision: Some(precision), scale } => Some(format!("decimal({precision}, {scale})")),
+            _ => self.property("logicalType").or(self.property("connect.name"))?.as_str().map(brief),
+        }
+    }
+}
+
+fn keeps_meaning(written: Meaning<'_>, read: Meaning<'_>) -> bool {
+    use TimeOrigin::{Epoch, LocalEpoch, UtcEpoch};
+    match (written, read) {
+        (Meaning::Text(_) | Meaning::Custom(_), Meaning::Plain) | (Meaning::Plain, Meaning::Custom(_)) => true,
+        (Meaning::Time(from, Epoch), Meaning::Time(to, UtcEpoch | LocalEpoch))
+        | (Meaning::Time(from, UtcEpoch | LocalEpoch), Meaning::Time(to, Epoch)) => from == to,
+        (Meaning::Decimal { scale: from, .. }, Meaning::Decimal { scale: to, .. }) => from == to,
+        _ => written == read,
+    }
+}
+
+fn decimal_text(digits: &str, scale: i32) -> String {
+    Decimal { negative: false, digits: digits.to_owned(), scale: scale.into() }.to_java()
+}
+
+/// Compares two types that the compatibility check accepts.
+pub(super) fn find_misreading(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -> Option<Misreading> {
+    const CONSUMERS: &str = "by consumers that apply the reader's type, as Java does";
+    for (written, read) in writer.meanings().into_iter().zip(reader.meanings()) {
+        let (kind, effect) = match (written, read) {
+            (Meaning::Decimal { scale: from, .. }, Meaning::Decimal { scale: to, .. }) if from != to => {
+                let [before, after] = [from, to].map(|scale| decimal_text("1250", scale));
+                (LossKind::LogicalTypeChanged, format!("{before} is read as {after} {CONSUMERS}"))
+            }
+            (Meaning::Decimal { precision: Some(from), .. }, Meaning::Decimal { precision: Some(to), .. })
+                if from > to =>
+            {
+                (
+                    LossKind::ValueDoesNotFit,
+                    format!(
+                        "a value of {from} digits is rounded or refused by consumers that enforce a precision of {to}"
+                    ),
+                )
+            }
+            _ if keeps_meaning(written, read) => continue,
+            (Meaning::Plain, Meaning::Text(syntax)) => {
+                (LossKind::ValueDoesNotFit, format!("a value that is not {syntax} is refused {CONSUMERS}"))
+            }
+            _ => (
+                LossKind::LogicalTypeChanged,
+                format!(
+                    "a value written as {} is read as {} {CONSUMERS}",
+                    writer.describe(written),
+                    reader.describe(read)
+                ),
+            ),
+        };
+        return Some(Misreading { kind, effect, value: None });
+    }
+    find_lossy_conversion(reader, writer)
+}
+
+fn find_lossy_conversion(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -> Option<Misreading> {
+    let rounding = |bits: u32| {
+        let nearest = 1_u64 << bits;
+        let effect = format!("large numbers are rounded: {} is read as {nearest}", nearest + 1);
+        Misreading { kind: LossKind::PrecisionLost, effect, value: Some((nearest + 1).to_string()) }
+    };
+    Some(match (writer.primitive()?, reader.primitive()?) {
+        (Primitive::Int | Primitive::Long, Primitive::Float) if writer.connect_bits() > f32::MANTISSA_DIGITS => {
+            rounding(f32::MANTISSA_DIGITS)
+        }
+        (Primitive::Long, Primitive::Double) => rounding(f64::MANTISSA_DIGITS),
+        (Primitive::Bytes, Primitive::String) => Misreading {
+            kind: LossKind::BytesReadAsText,
+            effect: "bytes that are not UTF-8 are lost: 0xFF is refused or read as U+FFFD".to_owned(),
+            value: Some("\"\\u00ff\"".to_owned()),
+        },
+        (Primitive::Int, Primitive::Int) if reader.connect_bits() < writer.connect_bits() => {
+            let value = 1_u32 << (reader.connect_bits() - 1);
+            Misreading {
+                kind: LossKind::ValueDoesNotFit,
+                effect: format!("Kafka Connect reads {value} as -{value}"),
+                value: None,
+            }
+        }
+        _ => return None,
+    })
+}

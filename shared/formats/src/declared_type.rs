@@ -1,0 +1,81 @@
+//! The typed view of [`Declaration::kind`]. That field is released as text and a declaration can gain no other, so this is the one
+//! place that knows how the text is put together.
+
+use crate::outline::{Declaration, TypeOutline};
+
+/// How many values a Protobuf field has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+#[non_exhaustive]
+pub enum Cardinality {
+    /// One at most.
+    Single,
+    /// Exactly one.
+    Required,
+    /// Any number, as in a list or map.
+    Repeated,
+}
+
+/// What an entry of an outline defines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString)]
+#[strum(serialize_all = "lowercase")]
+#[non_exhaustive]
+pub enum TypeCategory {
+    /// An Avro record.
+    Record,
+    /// An Avro or Protobuf enum.
+    Enum,
+    /// An Avro fixed type.
+    Fixed,
+    /// A Protobuf file.
+    File,
+    /// A Protobuf message.
+    Message,
+    /// A proto2 group.
+    Group,
+    /// A Protobuf `extend` block.
+    Extend,
+    /// A Protobuf service.
+    Service,
+    /// A JSON Schema, or an Avro schema without a name.
+    Unnamed,
+}
+
+impl TypeOutline {
+    /// What it defines.
+    pub fn category(&self) -> TypeCategory {
+        self.head.kind.parse().unwrap_or(TypeCategory::Unnamed)
+    }
+}
+
+impl Declaration {
+    /// The cardinality of a Protobuf field. Every other declaration is [`Cardinality::Single`].
+    pub fn cardinality(&self) -> Cardinality {
+        match self.kind.split_once(' ') {
+            Some(("required", _)) => Cardinality::Required,
+            Some(("repeated", _)) => Cardinality::Repeated,
+            _ if self.number.is_some() && self.kind.starts_with("map<") => Cardinality::Repeated,
+            _ => Cardinality::Single,
+        }
+    }
+
+    /// The type without a Protobuf label.
+    pub(crate) fn unlabelled_type(&self) -> &str {
+        match self.kind.split_once(' ') {
+            Some(("optional" | "required" | "repeated", rest)) => rest,
+            _ => &self.kind,
+        }
+    }
+
+    /// The names in the type, outermost first: `map`, `string` and `Item` for `map<string, Item>`.
+    pub fn type_names(&self) -> impl DoubleEndedIterator<Item = &str> {
+        self.unlabelled_type().split([' ', ',', '<', '>', '(', ')']).filter(|name| !name.is_empty())
+    }
+
+    /// Whether two Protobuf types have the same names, one of which may be written with more of its package, or names that `also` accepts.
+    pub(crate) fn has_type_of(&self, other: &Self, also: fn(&str, &str) -> bool) -> bool {
+        let shortens = |short: &str, long: &str| long.strip_suffix(short).is_some_and(|rest| rest.ends_with('.'));
+        let agree = |(own, other)| own == other || shortens(own, other) || shortens(other, own) || also(own, other);
+        self.type_names().count() == other.type_names().count() && self.type_names().zip(other.type_names()).all(agree)
+    }
+}

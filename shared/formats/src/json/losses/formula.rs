@@ -1,0 +1,209 @@
+//! Two versions of a schema as logical formulas, in which the keywords of all drafts are reduced to a few constraints.
+
+use crate::json::number;
+use crate::json_text::{JsonKind, Value};
+use crate::{Budget, Exceeded};
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+pub(super) type TermId = usize;
+
+/// A set of JSON types, one bit for each.
+pub(super) type Types = u8;
+pub(super) const NULL: Types = 1;
+pub(super) const BOOLEAN: Types = 2;
+pub(super) const INTEGER: Types = 4;
+pub(super) const FRACTION: Types = 8;
+pub(super) const STRING: Types = 16;
+pub(super) const ARRAY: Types = 32;
+pub(super) const OBJECT: Types = 64;
+pub(super) const NUMBER: Types = INTEGER | FRACTION;
+pub(super) const ANY_TYPE: Types = 127;
+
+/// A value without parts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Scalar<'a> {
+    Null,
+    Boolean(bool),
+    /// In one spelling, so that 1.0 equals 1.
+    Number(String),
+    Text(&'a str),
+}
+
+impl<'a> Scalar<'a> {
+    pub(super) fn read(value: Value<'a>) -> Option<Self> {
+        match value.kind() {
+            JsonKind::Null => Some(Self::Null),
+            JsonKind::Bool => value.as_bool().map(Self::Boolean),
+            JsonKind::Number => value.as_number().map(Self::number),
+            JsonKind::String => value.as_str().map(Self::Text),
+            JsonKind::Array | JsonKind::Object => None,
+        }
+    }
+
+    pub(super) fn number(text: &str) -> Self {
+        Self::Number(number::decimal(text).map_or_else(|| text.to_owned(), |decimal| decimal.trimmed().to_java()))
+    }
+
+    pub(super) fn json_type(&self) -> Types {
+        match self {
+            Self::Null => NULL,
+            Self::Boolean(_) => BOOLEAN,
+            Self::Number(text) if number::as_double(text).fract() == 0.0 => INTEGER,
+            Self::Number(_) => FRACTION,
+            Self::Text(_) => STRING,
+        }
+    }
+}
+
+/// What a term demands of a value. As with keywords, a constraint for one type holds for the values of all other types.
+#[derive(Debug, PartialEq, Eq, Hash)]
+pub(super) enum Constraint<'a> {
+    All,
+    Any,
+    AtMostOne,
+    Not,
+    /// The operand holds. Only references form cycles.
+    Reference,
+    Type(Types),
+    Among(BTreeSet<Scalar<'a>>),
+    Limit {
+        value: &'a str,
+        is_upper: bool,
+        is_exclusive: bool,
+    },
+    MultipleOf(&'a str),
+    /// The size of a string, array or object.
+    MinSize(Types, usize),
+    MaxSize(Types, usize),
+    Pattern(&'a str),
+    Format(&'a str),
+    Required(&'a str),
+    Property(&'a str),
+    /// Each member whose name satisfies the first operand has a value that satisfies the second.
+    Members,
+    Item(usize),
+    ItemsFrom(usize),
+    /// At least so many items satisfy the operand.
+    Contains(usize),
+    Unique,
+    /// Something that the analysis can only recognize as unchanged.
+    Opaque(&'a str),
+}
+
+impl Constraint<'_> {
+    /// The types of the values that can violate it.
+    pub(super) fn applies_to(&self) -> Types {
+        match self {
+            Self::Type(types) => ANY_TYPE & !types,
+            Self::Limit { .. } | Self::MultipleOf(_) => NUMBER,
+            Self::MinSize(types, _) | Self::MaxSize(types, _) => *types,
+            Self::Pattern(_) | Self::Format(_) => STRING,
+            Self::Required(_) | Self::Property(_) | Self::Members => OBJECT,
+            Self::Item(_) | Self::ItemsFrom(_) | Self::Contains(_) | Self::Unique => ARRAY,
+            _ => ANY_TYPE,
+        }
+    }
+
+    /// Whether it only combines operands that are about the same value.
+    pub(super) fn is_connective(&self) -> bool {
+        matches!(self, Self::All | Self::Any | Self::AtMostOne | Self::Not | Self::Reference)
+    }
+}
+
+/// The keyword from which a term was made.
+#[derive(Clone, Copy)]
+pub(super) struct Keyword<'a> {
+    pub(super) document: usize,
+    pub(super) name: &'a str,
+    pub(super) value: Value<'a>,
+}
+
+pub(super) struct Term<'a> {
+    pub(super) constraint: Constraint<'a>,
+    pub(super) operands: Vec<TermId>,
+    pub(super) keyword: Keyword<'a>,
+}
+
+/// The claim that a term holds for a value, or that it does not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Literal {
+    pub(super) term: TermId,
+    pub(super) holds: bool,
+}
+
+impl Literal {
+    pub(super) fn holding(term: TermId) -> Self {
+        Self { term, holds: true }
+    }
+
+    pub(super) fn failing(term: TermId) -> Self {
+        Self { term, holds: false }
+    }
+}
+
+/// The terms of the writer, followed by those of the reader.
+#[derive(Default)]
+pub(super) struct Formulas<'a> {
+    pub(super) terms: Vec<Term<'a>>,
+    /// Each term comes before its operands, unless it is a reference.
+    pub(super) top_down: Vec<TermId>,
+    pub(super) reader_root: TermId,
+    /// Terms of one class are equal, with everything that they refer to.
+    pub(super) classes: Vec<usize>,
+    classes_of_both: HashSet<usize>,
+}
+
+impl<'a> Formulas<'a> {
+    pub(super) fn constraint(&self, literal: Literal) -> &Constraint<'a> {
+        &self.terms[literal.term].constraint
+    }
+
+    pub(super) fn operand(&self, literal: Literal, index: usize) -> TermId {
+        self.terms[literal.term].operands[index]
+    }
+
+    pub(super) fn is_of_reader(&self, term: TermId) -> bool {
+        term >= self.reader_root
+    }
+
+    /// Whether the other version has no equal term.
+    pub(super) fn is_changed(&self, term: TermId) -> bool {
+        !self.classes_of_both.contains(&self.classes[term])
+    }
+
+    /// Finds the equal terms by partition refinement. All references begin as equal, and each round looks through one more.
+    pub(super) fn classify(&mut self, budget: &mut Budget) -> Result<(), Exceeded> {
+        let mut constraints = HashMap::new();
+        let labels: Vec<_> = self.terms.iter().map(|term| intern(&mut constraints, &term.constraint)).collect();
+        let has_references = constraints.contains_key(&Constraint::Reference);
+        self.classes = vec![0; self.terms.len()];
+        let mut count = 0;
+        loop {
+            budget.spend(self.terms.len())?;
+            let previous = self.classes.clone();
+            let mut signatures = HashMap::new();
+            for &id in self.top_down.iter().rev() {
+                let term = &self.terms[id];
+                let classes = if term.constraint == Constraint::Reference { &previous } else { &self.classes };
+                let mut operands: Vec<_> = term.operands.iter().map(|&operand| classes[operand]).collect();
+                if term.constraint.is_connective() {
+                    operands.sort_unstable();
+                }
+                self.classes[id] = intern(&mut signatures, (labels[id], operands));
+            }
+            if !has_references || signatures.len() == count {
+                break;
+            }
+            count = signatures.len();
+        }
+        let (of_writer, of_reader) = self.classes.split_at(self.reader_root);
+        let of_writer: HashSet<_> = of_writer.iter().collect();
+        self.classes_of_both = of_reader.iter().filter(|class| of_writer.contains(class)).copied().collect();
+        Ok(())
+    }
+}
+
+fn intern<K: std::hash::Hash + Eq>(numbers: &mut HashMap<K, usize>, key: K) -> usize {
+    let next = numbers.len();
+    *numbers.entry(key).or_insert(next)
+}

@@ -1,0 +1,122 @@
+//! The losses of JSON Schema: records that are valid for the writer, and that a validator refuses with the reader's schema.
+//!
+//! Both versions become formulas (`translate`), and the `solver` looks for a value for which the writer's holds and the reader's
+//! fails. If it proves that there is none, the change is harmless. Otherwise the violated keyword is reported, and the search is
+//! repeated without it.
+//!
+//! For example, the writer is `{"required": ["a"]}` and the reader `{"required": ["a", "b"]}`. The reader fails if `a` or `b` is
+//! missing. The first case contradicts the writer. The second does not, so `b` is reported.
+
+mod arrays;
+mod formula;
+mod objects;
+mod scalars;
+mod solver;
+mod translate;
+mod unevaluated;
+
+use super::causes::dotted;
+use super::model::Graph;
+use crate::cause::{Cause, Direction, Probe, Site, brief};
+use crate::json_text::KeyOrder;
+use crate::loss_kind::LossKind;
+use crate::{Budget, Exceeded, Policy};
+use formula::{Constraint, Formulas, Keyword, Literal};
+use solver::{Solver, Violation};
+use std::collections::HashSet;
+
+const MAX_SEARCHES: usize = 200;
+
+/// Adds one loss for each property to `losses`.
+pub(super) fn find(
+    new: &Graph,
+    old: &Graph,
+    direction: Direction,
+    policy: Policy,
+    budget: &mut Budget,
+    losses: &mut Vec<Cause>,
+) -> Result<(), Exceeded> {
+    let (reader, writer) = direction.arrange(new, old);
+    let mut formulas = Formulas::default();
+    let writer_root = translate::translate(writer, &mut formulas, budget)?;
+    formulas.reader_root = translate::translate(reader, &mut formulas, budget)?;
+    formulas.classify(budget)?;
+    let describer = Describer { formulas: &formulas, reader, writer, direction };
+    let mut solver = Solver::new(&formulas, policy, budget);
+    let mut names = HashSet::new();
+    for _ in 0..MAX_SEARCHES {
+        let problem = vec![Literal::holding(writer_root), Literal::failing(formulas.reader_root)];
+        let Some(witness) = solver.find_value(problem)? else { return Ok(()) };
+        let Some(violation) = witness.violation else { break };
+        solver.exclude(violation.term);
+        if names.insert(dotted(&violation.route)) {
+            losses.push(describer.describe(violation, witness.is_uncertain));
+            // Finding a pointer walks the document.
+            solver.budget.spend(formulas.terms.len())?;
+        }
+    }
+    losses.push(Cause::undecided("the schema has further changes of validating keywords"));
+    Ok(())
+}
+
+struct Describer<'d, 'a> {
+    formulas: &'d Formulas<'a>,
+    reader: &'a Graph,
+    writer: &'a Graph,
+    direction: Direction,
+}
+
+fn site_of(graph: &Graph, keyword: Keyword<'_>) -> Site {
+    let pointer = graph.documents[keyword.document].root().pointer_to(keyword.value.id());
+    let reference = (keyword.document > 0).then(|| graph.document_headers[keyword.document].name.to_string());
+    Site { reference, owner: format!("#{pointer}"), member: None }
+}
+
+fn quote(keyword: Keyword<'_>) -> String {
+    format!("\"{}\": {}", keyword.name, brief(&keyword.value.to_text(KeyOrder::Kept)))
+}
+
+impl Describer<'_, '_> {
+    fn describe(&self, violation: Violation, is_uncertain: bool) -> Cause {
+        let (reader, writer) = self.direction.arrange("new", "old");
+        let term = &self.formulas.terms[violation.term];
+        let counterpart = violation.counterpart.map(|term| self.formulas.terms[term].keyword);
+        let mut site = site_of(self.reader, term.keyword);
+        let demand = quote(term.keyword);
+        let change = match (&term.constraint, counterpart.map(quote)) {
+            (Constraint::Required(_), _) => {
+                format!(
+                    "may be missing in the {writer} version, and the {reader} one requires it at {}",
+                    brief(&site.owner)
+                )
+            }
+            (Constraint::AtMostOne, _) => {
+                format!("has values in the {writer} version that may match several branches of the {reader} \"oneOf\"")
+            }
+            (_, Some(other)) if other != demand => {
+                format!("has {other} in the {writer} version and {demand} in the {reader} one")
+            }
+            _ => format!("allows values in the {writer} version that must satisfy {demand} in the {reader} one"),
+        };
+        if let (Direction::Forward, Some(keyword)) = (self.direction, counterpart) {
+            site = site_of(self.writer, keyword);
+        }
+        let name = dotted(&violation.route);
+        let subject = if name.is_empty() { "The schema".to_owned() } else { format!("The property {}", brief(&name)) };
+        let checked = if matches!(term.constraint, Constraint::Format(_)) { " formats" } else { "" };
+        let (kind, effect) = if is_uncertain {
+            (LossKind::Undecided, format!(". The analysis cannot decide whether every {writer} record stays valid"))
+        } else {
+            (LossKind::RecordRefused, format!(", so consumers that validate{checked} refuse some {writer} records"))
+        };
+        let probe = Probe { route: violation.route, ..Probe::default() };
+        Cause {
+            kind: kind.name(),
+            sentence: format!("{subject} {change}{effect}."),
+            name,
+            site,
+            probe,
+            ..Cause::default()
+        }
+    }
+}

@@ -1,0 +1,171 @@
+//! Whether an object fits a list of constraints.
+
+use super::formula::{Constraint, Literal, OBJECT, TermId};
+use super::solver::{Solution, Solver, Sought, Witness};
+use crate::cause::Step;
+use crate::{Exceeded, Policy};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::rc::Rc;
+
+/// The constraints of one object, by what they are about.
+#[derive(Default)]
+struct ObjectDemands<'a> {
+    /// The `Property` and `Required` literals of each name.
+    by_name: BTreeMap<&'a str, Vec<Literal>>,
+    present: BTreeSet<&'a str>,
+    absent: BTreeSet<&'a str>,
+    /// The `Members` literals that hold, and those that some member must violate.
+    rules: Vec<Literal>,
+    violated_rules: Vec<Literal>,
+}
+
+/// A member whose name no constraint mentions, after so many rules have been said to apply to it or not.
+#[derive(Clone, Default)]
+struct UnnamedMember {
+    name: Vec<Literal>,
+    value: Vec<Literal>,
+    decided_rules: usize,
+}
+
+impl<'a> Solver<'_, 'a> {
+    fn object_demands(&self, atoms: &[Literal]) -> ObjectDemands<'a> {
+        let mut demands = ObjectDemands::default();
+        for &atom in atoms {
+            let constraint = self.formulas.constraint(atom);
+            if let Constraint::Required(name) | Constraint::Property(name) = constraint {
+                demands.by_name.entry(name).or_default().push(atom);
+            }
+            match (constraint, atom.holds) {
+                (Constraint::Required(name), true) | (Constraint::Property(name), false) => {
+                    demands.present.extend([name])
+                }
+                (Constraint::Required(name), false) => demands.absent.extend([name]),
+                (Constraint::Members, true) => demands.rules.push(atom),
+                (Constraint::Members, false) => demands.violated_rules.push(atom),
+                _ => {}
+            }
+        }
+        demands
+    }
+
+    pub(super) fn find_object(&mut self, given: &[Literal], atoms: &[Literal]) -> Solution {
+        let formulas = self.formulas;
+        let demands = self.object_demands(atoms);
+        let sizes = self.sizes(OBJECT, atoms);
+        if sizes.start.max(demands.present.len()) >= sizes.end || !demands.present.is_disjoint(&demands.absent) {
+            return Ok(None);
+        }
+        let mut witness = Witness::default();
+        for &name in &demands.present {
+            let terms = || demands.by_name[name].iter().map(|atom| atom.term);
+            let is_only_of_reader = terms().all(|term| formulas.is_of_reader(term));
+            if self.policy == Policy::Lenient && is_only_of_reader && !self.is_declared_by_writer(given, name)? {
+                return Ok(None);
+            }
+            let Some(member) = self.find_member(&demands, name, Vec::new())? else { return Ok(None) };
+            if terms().any(|term| formulas.is_of_reader(term)) {
+                let is_changed = terms().any(|term| formulas.is_of_reader(term) && formulas.is_changed(term));
+                witness.include(member, Step::Member(name.to_owned()), is_changed);
+            }
+        }
+        let has_room = demands.present.len() + 1 < sizes.end;
+        for &rule in &demands.violated_rules {
+            let Some((name, member)) = self.find_violating_member(&demands, rule, has_room)? else { return Ok(None) };
+            witness.include(member, Step::Member(name.to_owned()), formulas.is_changed(rule.term));
+        }
+        let needs_other_names = sizes.start > demands.by_name.len() - demands.absent.len();
+        if needs_other_names && self.find_unnamed_member(&demands, UnnamedMember::default())?.is_none() {
+            return Ok(None);
+        }
+        Ok(Some(witness))
+    }
+
+    /// The policy LENIENT assumes that producers write only the properties that their schema declares, in any of its branches.
+    fn is_declared_by_writer(&mut self, given: &[Literal], name: &'a str) -> Result<bool, Exceeded> {
+        let formulas = self.formulas;
+        let mut waiting: Vec<_> =
+            given.iter().map(|literal| literal.term).filter(|&term| !formulas.is_of_reader(term)).collect();
+        let mut seen = HashSet::new();
+        while let Some(id) = waiting.pop() {
+            self.budget.spend(1)?;
+            let term = &formulas.terms[id];
+            match term.constraint {
+                Constraint::Property(declared) | Constraint::Required(declared) if declared == name => return Ok(true),
+                Constraint::Members if self.selects(term.operands[0], name)? => return Ok(true),
+                _ if term.constraint.is_connective() && seen.insert(id) => waiting.extend(&term.operands),
+                _ => {}
+            }
+        }
+        Ok(false)
+    }
+
+    /// Whether a name certainly satisfies a term.
+    fn selects(&mut self, selector: TermId, name: &'a str) -> Result<bool, Exceeded> {
+        Ok(self.find(Sought::Name(name), vec![Literal::failing(selector)])?.is_none())
+    }
+
+    fn find_member(&mut self, demands: &ObjectDemands<'a>, name: &'a str, mut literals: Vec<Literal>) -> Solution {
+        let formulas = self.formulas;
+        for atom in &demands.by_name[name] {
+            literals.extend(formulas.terms[atom.term].operands.iter().map(|&term| Literal { term, holds: atom.holds }));
+        }
+        // That the writer's own required property can have a value is not worth a search.
+        if literals.len() == 1
+            && demands.by_name[name].iter().all(|atom| atom.holds && !formulas.is_of_reader(atom.term))
+            && literals[0].holds
+        {
+            return Ok(Some(Witness::default()));
+        }
+        for &rule in &demands.rules {
+            if self.selects(formulas.operand(rule, 0), name)? {
+                literals.push(Literal::holding(formulas.operand(rule, 1)));
+            }
+        }
+        self.find_value(literals)
+    }
+
+    fn find_violating_member(
+        &mut self,
+        demands: &ObjectDemands<'a>,
+        rule: Literal,
+        has_room: bool,
+    ) -> Result<Option<(&'a str, Witness)>, Exceeded> {
+        let selected = Literal::holding(self.formulas.operand(rule, 0));
+        let refused = Literal::failing(self.formulas.operand(rule, 1));
+        for &name in demands.by_name.keys() {
+            if !demands.absent.contains(name)
+                && (has_room || demands.present.contains(name))
+                && let Some(naming) = self.find(Sought::Name(name), vec![selected])?
+                && let Some(mut member) = self.find_member(demands, name, vec![refused])?
+            {
+                member.is_uncertain |= naming.is_uncertain;
+                return Ok(Some((name, member)));
+            }
+        }
+        if !has_room {
+            return Ok(None);
+        }
+        let member = UnnamedMember { name: vec![selected], value: vec![refused], decided_rules: 0 };
+        Ok(self.find_unnamed_member(demands, member)?.map(|member| ("*", member)))
+    }
+
+    fn find_unnamed_member(&mut self, demands: &ObjectDemands<'a>, member: UnnamedMember) -> Solution {
+        let sought = Sought::NameOtherThan(Rc::new(demands.by_name.keys().copied().collect()));
+        let mut waiting = vec![member];
+        while let Some(mut member) = waiting.pop() {
+            let Some(naming) = self.find(sought.clone(), member.name.clone())? else { continue };
+            let Some(mut witness) = self.find_value(member.value.clone())? else { continue };
+            let Some(&rule) = demands.rules.get(member.decided_rules) else {
+                witness.is_uncertain |= naming.is_uncertain;
+                return Ok(Some(witness));
+            };
+            member.decided_rules += 1;
+            let mut exempt = member.clone();
+            exempt.name.push(Literal::failing(self.formulas.operand(rule, 0)));
+            member.name.push(Literal::holding(self.formulas.operand(rule, 0)));
+            member.value.push(Literal::holding(self.formulas.operand(rule, 1)));
+            waiting.extend([member, exempt]);
+        }
+        Ok(None)
+    }
+}

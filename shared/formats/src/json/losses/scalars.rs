@@ -1,0 +1,253 @@
+//! Whether null, a boolean, a number or a string fits a list of constraints.
+
+use super::formula::{Constraint, FRACTION, INTEGER, Literal, STRING, Scalar, Types};
+use super::solver::{Solution, Solver, Sought, Witness};
+use crate::Exceeded;
+use crate::json::multiple_of::{self, Multiple};
+use crate::json::number::as_double;
+use registrar_java_regex::{MAX_STEPS, Pattern};
+use std::ops::Range;
+
+/// A range of at most this many integers is tried one by one.
+const MAX_TRIED: u8 = 64;
+/// Each value of the first format also has the second.
+const WIDER_FORMATS: [(&str, &str); 7] = [
+    ("uri", "uri-reference"),
+    ("uri", "iri"),
+    ("uri", "iri-reference"),
+    ("iri", "iri-reference"),
+    ("uri-reference", "iri-reference"),
+    ("email", "idn-email"),
+    ("hostname", "idn-hostname"),
+];
+
+/// One end of a range of numbers. An upper end is negated, so that the greater of two ends is always the stricter.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+struct RangeEnd {
+    value: f64,
+    is_exclusive: bool,
+}
+
+impl RangeEnd {
+    fn first_integer(self) -> f64 {
+        if self.is_exclusive { self.value.floor() + 1.0 } else { self.value.ceil() }
+    }
+}
+
+/// Returns the text with which every match of a pattern begins, and whether the pattern demands no more than that.
+fn literal_prefix(pattern: &str) -> (&str, bool) {
+    let Some(body) = pattern.strip_prefix('^').filter(|body| !body.contains('|')) else {
+        return ("", matches!(pattern, "" | ".*"));
+    };
+    let rest = body.trim_start_matches(|letter: char| letter.is_ascii_alphanumeric() || "-_:/@ ".contains(letter));
+    let optional = usize::from(rest.starts_with(['?', '*', '{']));
+    (&body[..(body.len() - rest.len()).saturating_sub(optional)], matches!(rest, "" | ".*"))
+}
+
+impl<'a> Solver<'_, 'a> {
+    pub(super) fn find_scalar(&mut self, sought: &Sought<'a>, types: Types, atoms: &[Literal]) -> Solution {
+        let formulas = self.formulas;
+        if let Sought::Name(name) = sought {
+            return self.try_values([&Scalar::Text(name)], types, atoms);
+        }
+        let lists = atoms.iter().filter_map(|&atom| match formulas.constraint(atom) {
+            Constraint::Among(values) if atom.holds => Some(values),
+            _ => None,
+        });
+        if let Some(values) = lists.min_by_key(|values| values.len()) {
+            self.budget.spend(values.len())?;
+            let is_sought = |value: &&Scalar<'a>| match (sought, value) {
+                (Sought::NameOtherThan(names), Scalar::Text(name)) => !names.contains(name),
+                _ => true,
+            };
+            return self.try_values(values.iter().filter(is_sought), types, atoms);
+        }
+        let mut witness =
+            self.try_values(&[Scalar::Null, Scalar::Boolean(false), Scalar::Boolean(true)], types, atoms)?;
+        for json_type in [INTEGER, FRACTION] {
+            if witness.is_none() && types & json_type != 0 {
+                witness = self.find_number(json_type, atoms)?;
+            }
+        }
+        if witness.is_none() && types & STRING != 0 {
+            witness = self.find_string(atoms)?;
+        }
+        Ok(witness)
+    }
+
+    fn try_values<'v>(
+        &mut self,
+        values: impl IntoIterator<Item = &'v Scalar<'a>>,
+        types: Types,
+        atoms: &[Literal],
+    ) -> Solution
+    where
+        'a: 'v,
+    {
+        'values: for value in values.into_iter().filter(|value| value.json_type() & types != 0) {
+            self.budget.spend(atoms.len())?;
+            let mut is_uncertain = false;
+            for &atom in atoms {
+                match self.evaluate(self.formulas.constraint(atom), value)? {
+                    Some(holds) if holds != atom.holds => continue 'values,
+                    Some(_) => {}
+                    None => is_uncertain = true,
+                }
+            }
+            return Ok(Some(Witness::uncertain_if(is_uncertain)));
+        }
+        Ok(None)
+    }
+
+    /// Returns `None` if it is not known whether the value satisfies the constraint.
+    fn evaluate(&mut self, constraint: &Constraint<'a>, value: &Scalar<'a>) -> Result<Option<bool>, Exceeded> {
+        Ok(Some(match (constraint, value) {
+            _ if constraint.applies_to() & value.json_type() == 0 => true,
+            (Constraint::Type(_), _) => false,
+            (Constraint::Among(values), _) => values.contains(value),
+            (Constraint::Limit { value: limit, is_upper, is_exclusive }, Scalar::Number(number)) => {
+                let excess = as_double(number) - as_double(limit);
+                if excess == 0.0 { !is_exclusive } else { (excess < 0.0) == *is_upper }
+            }
+            (Constraint::MultipleOf(divisor), Scalar::Number(number)) => self.divides(divisor, number)?,
+            (Constraint::MinSize(_, size), Scalar::Text(text)) => text.chars().count() >= *size,
+            (Constraint::MaxSize(_, size), Scalar::Text(text)) => text.chars().count() <= *size,
+            (Constraint::Pattern(pattern), Scalar::Text(text)) => return self.search(pattern, text),
+            _ => return Ok(None),
+        }))
+    }
+
+    fn divides(&mut self, divisor: &str, number: &str) -> Result<bool, Exceeded> {
+        // A long division is quadratic, and an exponent can stand for thousands of digits.
+        let digits = |text: &str| text.len() + if as_double(text).is_normal() || text == "0" { 0 } else { 4000 };
+        self.budget.spend(digits(divisor) * digits(number))?;
+        Ok(matches!(multiple_of::compare(divisor, number), Multiple::Same | Multiple::Expanded))
+    }
+
+    fn search(&mut self, pattern: &'a str, text: &str) -> Result<Option<bool>, Exceeded> {
+        let Some(compiled) = self.patterns.entry(pattern).or_insert_with(|| Pattern::compile(pattern).ok()) else {
+            return Ok(None);
+        };
+        let search = compiled.search(text);
+        self.budget.spend(search.steps)?;
+        Ok((search.found || search.steps < MAX_STEPS).then_some(search.found))
+    }
+
+    /// Returns the sizes that a value of this type may have.
+    pub(super) fn sizes(&self, json_type: Types, atoms: &[Literal]) -> Range<usize> {
+        let mut sizes = 0..usize::MAX;
+        for &atom in atoms {
+            let (threshold, is_reached) = match *self.formulas.constraint(atom) {
+                Constraint::MinSize(of, size) if of == json_type => (size, atom.holds),
+                Constraint::MaxSize(of, size) if of == json_type => (size + 1, !atom.holds),
+                _ => continue,
+            };
+            if is_reached {
+                sizes.start = sizes.start.max(threshold);
+            } else {
+                sizes.end = sizes.end.min(threshold);
+            }
+        }
+        sizes
+    }
+
+    fn find_number(&mut self, json_type: Types, atoms: &[Literal]) -> Solution {
+        let mut lower = RangeEnd { value: f64::NEG_INFINITY, is_exclusive: false };
+        let mut upper = lower;
+        let mut divisors = Vec::new();
+        let mut non_divisors = Vec::new();
+        for &atom in atoms {
+            match *self.formulas.constraint(atom) {
+                Constraint::Limit { value, is_upper, is_exclusive } => {
+                    let (end, sign) = if is_upper == atom.holds { (&mut upper, -1.0) } else { (&mut lower, 1.0) };
+                    let limit = RangeEnd { value: sign * as_double(value), is_exclusive: is_exclusive == atom.holds };
+                    if limit > *end {
+                        *end = limit;
+                    }
+                }
+                Constraint::MultipleOf(divisor) if atom.holds => divisors.push(divisor),
+                Constraint::MultipleOf(divisor) => non_divisors.push(divisor),
+                _ => {}
+            }
+        }
+        if lower.value >= -upper.value {
+            return self.try_values([&Scalar::number(&lower.value.to_string())], json_type, atoms);
+        }
+        let first = lower.first_integer();
+        let width = -upper.first_integer() - first;
+        if json_type == INTEGER && width < f64::from(MAX_TRIED) {
+            let offsets = (0..MAX_TRIED).map(f64::from).take_while(|offset| *offset <= width);
+            let values: Vec<_> = offsets.map(|offset| Scalar::number(&(first + offset).to_string())).collect();
+            return self.try_values(&values, json_type, atoms);
+        }
+        let is_uncertain = divisors.len() > 1 || (!divisors.is_empty() && width.is_finite());
+        if json_type == INTEGER {
+            divisors.push("1");
+        } else {
+            non_divisors.push("1");
+        }
+        for divisor in divisors {
+            for non_divisor in &non_divisors {
+                if self.divides(non_divisor, divisor)? {
+                    return Ok(None);
+                }
+            }
+        }
+        Ok(Some(Witness::uncertain_if(is_uncertain)))
+    }
+
+    fn find_string(&mut self, atoms: &[Literal]) -> Solution {
+        let formulas = self.formulas;
+        let sizes = self.sizes(STRING, atoms);
+        if sizes.is_empty() {
+            return Ok(None);
+        }
+        if sizes == (0..1) {
+            return self.try_values([&Scalar::Text("")], STRING, atoms);
+        }
+        let is_syntax =
+            |atom: &Literal| matches!(formulas.constraint(*atom), Constraint::Pattern(_) | Constraint::Format(_));
+        let (met, unmet): (Vec<_>, Vec<_>) = atoms.iter().copied().filter(is_syntax).partition(|atom| atom.holds);
+        self.budget.spend(met.len() * atoms.len())?;
+        let every_string = Constraint::Pattern("");
+        for known in met.iter().map(|&atom| formulas.constraint(atom)).chain([&every_string]) {
+            if met
+                .iter()
+                .chain(&unmet)
+                .any(|&atom| implied_truth(known, formulas.constraint(atom)) == Some(!atom.holds))
+            {
+                return Ok(None);
+            }
+        }
+        // A pattern or format may imply a length, a list of values or another pattern.
+        let may_be_implied =
+            |known: Literal, other: Literal| match (formulas.constraint(known), formulas.constraint(other)) {
+                (Constraint::Format(_), Constraint::Format(_)) | (_, Constraint::Type(_)) => false,
+                _ => !other.holds,
+            };
+        let is_uncertain = met.iter().any(|&known| {
+            formulas.constraint(known) != formulas.constraint(met[0])
+                || atoms.iter().any(|&other| may_be_implied(known, other))
+        });
+        Ok(Some(Witness::uncertain_if(is_uncertain)))
+    }
+}
+
+/// Whether `other` holds for the strings that satisfy `known`, if that is the same for all of them and easy to see.
+fn implied_truth(known: &Constraint<'_>, other: &Constraint<'_>) -> Option<bool> {
+    match (known, other) {
+        (Constraint::Format(known), Constraint::Format(other)) => {
+            WIDER_FORMATS.contains(&(known, other)).then_some(true)
+        }
+        (Constraint::Pattern(known), Constraint::Pattern(other)) => {
+            let (known, _) = literal_prefix(known);
+            let (other, is_sufficient) = literal_prefix(other);
+            if known.starts_with(other) {
+                is_sufficient.then_some(true)
+            } else {
+                (!other.starts_with(known)).then_some(false)
+            }
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,360 @@
+//! Decides whether some value satisfies a list of literals, by the tableau method.
+//!
+//! A [`Branch`] collects literals about one value. A conjunction adds its operands, and a disjunction splits the branch. A branch is
+//! closed if it says of equal terms that one holds and the other fails, or if no value of any type fits its constraints. The members
+//! and items of a value are problems of their own, whose results are cached. A problem that is met again within itself has no
+//! solution there, since a value is finite.
+//!
+//! "No value" is a proof. Where the solver cannot tell, it returns a [`Witness`] that is not certain.
+
+use super::formula::{ANY_TYPE, ARRAY, Constraint, Formulas, Literal, NULL, OBJECT, STRING, TermId, Types};
+use crate::cause::Step;
+use crate::{Budget, Exceeded, Policy};
+use registrar_java_regex::Pattern;
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::rc::Rc;
+
+/// Bounds the use of the thread's stack: nested values and splits together.
+const MAX_DEPTH: usize = 160;
+const STEPS_PER_BRANCH: usize = 8;
+
+/// `None` if no value satisfies the literals.
+pub(super) type Solution = Result<Option<Witness>, Exceeded>;
+
+/// What is known of a value that may satisfy the literals.
+#[derive(Clone, Default)]
+pub(super) struct Witness {
+    pub(super) is_uncertain: bool,
+    pub(super) violation: Option<Violation>,
+}
+
+/// A term of the reader that the value violates.
+#[derive(Clone)]
+pub(super) struct Violation {
+    pub(super) term: TermId,
+    /// The writer's term of the same keyword for that value.
+    pub(super) counterpart: Option<TermId>,
+    pub(super) route: Vec<Step>,
+    is_changed: bool,
+}
+
+impl Witness {
+    pub(super) fn uncertain_if(is_uncertain: bool) -> Self {
+        Self { is_uncertain, violation: None }
+    }
+
+    /// A value violates each branch of a failing `anyOf`. The best explanation is a changed term, and then the innermost.
+    fn offer(&mut self, violation: Violation) {
+        let rank = |violation: &Violation| (violation.is_changed, violation.route.len());
+        if self.violation.as_ref().is_none_or(|best| rank(best) < rank(&violation)) {
+            self.violation = Some(violation);
+        }
+    }
+
+    /// Takes in the witness of a member or item.
+    pub(super) fn include(&mut self, part: Self, step: Step, is_changed: bool) {
+        self.is_uncertain |= part.is_uncertain;
+        if let Some(mut violation) = part.violation {
+            violation.route.insert(0, step);
+            self.offer(Violation { is_changed, ..violation });
+        }
+    }
+}
+
+/// What the solver looks for.
+#[derive(Clone, Default)]
+pub(super) enum Sought<'a> {
+    #[default]
+    Value,
+    Name(&'a str),
+    NameOtherThan(Rc<BTreeSet<&'a str>>),
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Branch<'a> {
+    pub(super) sought: Sought<'a>,
+    /// The literals with which the problem began.
+    pub(super) given: Vec<Literal>,
+    pub(super) literals: BTreeSet<Literal>,
+    truth_by_class: HashMap<usize, bool>,
+    disjunctions: Vec<Literal>,
+}
+
+enum Outcome {
+    Open(Witness),
+    /// With the disjunctions that the proof has used.
+    Closed(HashSet<Literal>),
+}
+
+/// The ways in which a disjunction can still be satisfied.
+type Cases = Vec<Vec<Literal>>;
+
+pub(super) struct Solver<'s, 'a> {
+    pub(super) formulas: &'s Formulas<'a>,
+    pub(super) budget: &'s mut Budget,
+    pub(super) policy: Policy,
+    pub(super) patterns: HashMap<&'a str, Option<Pattern>>,
+    reported: HashSet<Literal>,
+    solved: HashMap<Vec<Literal>, Witness>,
+    /// The problems without a solution and those in progress, each with whether another one has relied on that.
+    unsolvable: HashMap<Vec<Literal>, bool>,
+    begun: Vec<Vec<Literal>>,
+    depth: usize,
+}
+
+impl<'s, 'a> Solver<'s, 'a> {
+    pub(super) fn new(formulas: &'s Formulas<'a>, policy: Policy, budget: &'s mut Budget) -> Self {
+        Self {
+            formulas,
+            budget,
+            policy,
+            patterns: HashMap::new(),
+            reported: HashSet::new(),
+            solved: HashMap::new(),
+            unsolvable: HashMap::new(),
+            begun: Vec::new(),
+            depth: 0,
+        }
+    }
+
+    /// Makes later searches look for other violations than that of this term.
+    pub(super) fn exclude(&mut self, term: TermId) {
+        self.reported.insert(Literal::failing(term));
+        self.solved.clear();
+    }
+
+    pub(super) fn find_value(&mut self, mut literals: Vec<Literal>) -> Solution {
+        self.budget.spend(1 + literals.len())?;
+        literals.sort_unstable();
+        literals.dedup();
+        if let Some(witness) = self.solved.get(&literals) {
+            return Ok(Some(witness.clone()));
+        }
+        if let Some(is_relied_on) = self.unsolvable.get_mut(&literals) {
+            *is_relied_on = true;
+            return Ok(None);
+        }
+        let position = self.begun.len();
+        self.begun.push(literals.clone());
+        self.unsolvable.insert(literals.clone(), false);
+        let Some(witness) = self.find(Sought::Value, literals.clone())? else { return Ok(None) };
+        if self.unsolvable.remove(&literals) == Some(true) {
+            // The proofs since then may rest on an assumption that has turned out wrong.
+            for problem in self.begun.drain(position..) {
+                self.unsolvable.remove(&problem);
+            }
+        }
+        self.solved.insert(literals, witness.clone());
+        Ok(Some(witness))
+    }
+
+    pub(super) fn find(&mut self, sought: Sought<'a>, literals: Vec<Literal>) -> Solution {
+        Ok(match self.explore(Branch { sought, given: literals.clone(), ..Branch::default() }, literals)? {
+            Outcome::Open(witness) => Some(witness),
+            Outcome::Closed(_) => None,
+        })
+    }
+
+    fn explore(&mut self, mut branch: Branch<'a>, mut added: Vec<Literal>) -> Result<Outcome, Exceeded> {
+        self.budget.spend(STEPS_PER_BRANCH + branch.literals.len())?;
+        let mut used = HashSet::new();
+        let split = loop {
+            if !self.assume(&mut branch, added)? {
+                return Ok(Outcome::Closed(used));
+            }
+            match self.take_disjunction(&mut branch)? {
+                Some((disjunction, mut cases)) if cases.len() < 2 => {
+                    used.insert(disjunction);
+                    let Some(only) = cases.pop() else { return Ok(Outcome::Closed(used)) };
+                    added = only;
+                }
+                split => break split,
+            }
+        };
+        if self.depth >= MAX_DEPTH {
+            return Ok(Outcome::Open(self.blame(&branch, Witness::uncertain_if(true))));
+        }
+        self.depth += 1;
+        let mut outcome = match (self.check_constraints(&branch)?, split) {
+            (None, _) => Outcome::Closed(HashSet::new()),
+            (Some(witness), None) => Outcome::Open(self.blame(&branch, witness)),
+            (Some(_), Some((disjunction, cases))) => self.split(&branch, disjunction, cases)?,
+        };
+        self.depth -= 1;
+        if let Outcome::Closed(proof) = &mut outcome {
+            proof.extend(used);
+        }
+        Ok(outcome)
+    }
+
+    fn split(&mut self, branch: &Branch<'a>, disjunction: Literal, cases: Cases) -> Result<Outcome, Exceeded> {
+        let mut used = HashSet::from([disjunction]);
+        let mut has_tried_without = false;
+        for case in cases {
+            let proof = match self.explore(branch.clone(), case)? {
+                Outcome::Closed(proof) => proof,
+                open @ Outcome::Open(_) => return Ok(open),
+            };
+            // Backjumping: if the proof also works without this split, unrelated disjunctions do not multiply the work.
+            if !has_tried_without && branch.disjunctions.iter().any(|other| proof.contains(other)) {
+                has_tried_without = true;
+                let mut reduced = branch.clone();
+                reduced.disjunctions.retain(|other| proof.contains(other));
+                if let closed @ Outcome::Closed(_) = self.explore(reduced, Vec::new())? {
+                    return Ok(closed);
+                }
+            }
+            used.extend(proof);
+        }
+        Ok(Outcome::Closed(used))
+    }
+
+    /// Whether the branch already says that a literal is true, or that it is false.
+    fn truth(&self, branch: &Branch<'a>, literal: Literal) -> Option<bool> {
+        if self.reported.contains(&literal) {
+            return Some(false);
+        }
+        branch.truth_by_class.get(&self.formulas.classes[literal.term]).map(|&holds| holds == literal.holds)
+    }
+
+    /// Adds literals with all that follows without a split. Returns false for a contradiction.
+    fn assume(&mut self, branch: &mut Branch<'a>, mut waiting: Vec<Literal>) -> Result<bool, Exceeded> {
+        while let Some(literal) = waiting.pop() {
+            self.budget.spend(1)?;
+            if self.truth(branch, literal) == Some(false) {
+                return Ok(false);
+            }
+            if !branch.literals.insert(literal) {
+                continue;
+            }
+            branch.truth_by_class.insert(self.formulas.classes[literal.term], literal.holds);
+            let operands = self.formulas.terms[literal.term].operands.iter();
+            match (self.formulas.constraint(literal), literal.holds) {
+                (Constraint::All, true) | (Constraint::Any, false) | (Constraint::Reference, _) => {
+                    waiting.extend(operands.map(|&term| Literal { term, ..literal }));
+                }
+                (Constraint::Not, holds) => waiting.extend(operands.map(|&term| Literal { term, holds: !holds })),
+                (Constraint::All | Constraint::Any | Constraint::AtMostOne, _) => branch.disjunctions.push(literal),
+                _ => {}
+            }
+        }
+        Ok(true)
+    }
+
+    /// Removes the most promising disjunction: one that leaves no choice, or else a changed one with few cases.
+    fn take_disjunction(&mut self, branch: &mut Branch<'a>) -> Result<Option<(Literal, Cases)>, Exceeded> {
+        let mut best = None;
+        for (index, &disjunction) in branch.disjunctions.iter().enumerate() {
+            let Some(cases) = self.cases(branch, disjunction)? else { continue };
+            if cases.len() < 2 {
+                return Ok(Some((branch.disjunctions.remove(index), cases)));
+            }
+            let rank = (!self.formulas.is_changed(disjunction.term), cases.len());
+            if best.as_ref().is_none_or(|(least, _, _)| rank < *least) {
+                best = Some((rank, index, cases));
+            }
+        }
+        Ok(best.map(|(_, index, cases)| (branch.disjunctions.remove(index), cases)))
+    }
+
+    /// Returns `None` for an `AtMostOne` that demands nothing yet.
+    fn cases(&mut self, branch: &Branch<'a>, disjunction: Literal) -> Result<Option<Cases>, Exceeded> {
+        let operands = &self.formulas.terms[disjunction.term].operands;
+        self.budget.spend(1 + operands.len())?;
+        let mut cases: Cases = match (self.formulas.constraint(disjunction), disjunction.holds) {
+            (Constraint::AtMostOne, true) => {
+                let chosen = operands.iter().find(|&&term| self.truth(branch, Literal::holding(term)) == Some(true));
+                let Some(chosen) = chosen else { return Ok(None) };
+                vec![operands.iter().filter(|term| *term != chosen).copied().map(Literal::failing).collect()]
+            }
+            (Constraint::AtMostOne, false) => self.overlaps(branch, operands)?,
+            (_, holds) => operands.iter().map(|&term| vec![Literal { term, holds }]).collect(),
+        };
+        cases.retain(|case| case.iter().all(|&literal| self.truth(branch, literal) != Some(false)));
+        let satisfied =
+            cases.iter().position(|case| case.iter().all(|&literal| self.truth(branch, literal) == Some(true)));
+        Ok(Some(match satisfied {
+            Some(index) => vec![cases.swap_remove(index)],
+            None => cases,
+        }))
+    }
+
+    /// Returns the pairs of branches of a `oneOf` that may both hold. Those that another `oneOf` keeps apart cannot.
+    fn overlaps(&mut self, branch: &Branch<'a>, operands: &[TermId]) -> Result<Cases, Exceeded> {
+        let formulas = self.formulas;
+        let exclusive =
+            branch.literals.iter().find(|other| other.holds && *formulas.constraint(**other) == Constraint::AtMostOne);
+        let exclusive = exclusive.into_iter().flat_map(|other| &formulas.terms[other.term].operands);
+        let mut apart: HashSet<_> = exclusive.map(|&term| formulas.classes[term]).collect();
+        let possible = operands
+            .iter()
+            .copied()
+            .map(Literal::holding)
+            .filter(|&literal| self.truth(branch, literal) != Some(false));
+        let (mut partners, others): (Vec<_>, Vec<_>) =
+            possible.partition(|literal| apart.remove(&formulas.classes[literal.term]));
+        let mut cases = Vec::new();
+        for literal in others {
+            self.budget.spend(STEPS_PER_BRANCH * partners.len())?;
+            cases.extend(partners.iter().map(|&partner| vec![partner, literal]));
+            partners.push(literal);
+        }
+        Ok(cases)
+    }
+
+    /// Looks for a value that fits the constraints of a branch, whatever its disjunctions say.
+    fn check_constraints(&mut self, branch: &Branch<'a>) -> Solution {
+        let formulas = self.formulas;
+        let atoms: Vec<_> =
+            branch.literals.iter().copied().filter(|&literal| !formulas.constraint(literal).is_connective()).collect();
+        let mut types: Types = if matches!(branch.sought, Sought::Value) { ANY_TYPE } else { STRING };
+        let mut is_opaque = false;
+        for &atom in &atoms {
+            match (formulas.constraint(atom), atom.holds) {
+                (Constraint::Opaque(_), _) => is_opaque = true,
+                (Constraint::Type(allowed), true) => types &= allowed,
+                (Constraint::Among(_), true) => types &= !(ARRAY | OBJECT),
+                (constraint, false) => types &= constraint.applies_to(),
+                _ => {}
+            }
+        }
+        let mut witness = self.find_scalar(&branch.sought, types, &atoms)?;
+        if witness.is_none() && types & OBJECT != 0 {
+            witness = self.find_object(&branch.given, &atoms)?;
+        }
+        if witness.is_none() && types & ARRAY != 0 {
+            witness = self.find_array(&atoms)?;
+        }
+        Ok(witness.map(|witness| Witness { is_uncertain: witness.is_uncertain || is_opaque, ..witness }))
+    }
+
+    /// Chooses between the violation within the value and those of the value itself.
+    fn blame(&self, branch: &Branch<'a>, mut witness: Witness) -> Witness {
+        let formulas = self.formulas;
+        let rank = |literal: Literal| match formulas.constraint(literal) {
+            _ if literal.holds || !formulas.is_of_reader(literal.term) => None,
+            Constraint::All | Constraint::Any | Constraint::Reference => None,
+            Constraint::Type(NULL) => Some(0),
+            Constraint::Type(_) => Some(1),
+            Constraint::Not => Some(2),
+            Constraint::Required(_) => Some(4),
+            _ => Some(3),
+        };
+        let ranked = branch
+            .literals
+            .iter()
+            .filter_map(|&literal| Some((formulas.is_changed(literal.term), rank(literal)?, literal.term)));
+        let Some((is_changed, _, term)) = ranked.max() else { return witness };
+        let is_counterpart = |other: &TermId| {
+            !formulas.is_of_reader(*other) && formulas.terms[*other].keyword.name == formulas.terms[term].keyword.name
+        };
+        let counterparts = branch.literals.iter().map(|literal| literal.term).filter(is_counterpart);
+        let counterpart = counterparts.max_by_key(|&other| formulas.is_changed(other));
+        let route = match formulas.terms[term].constraint {
+            Constraint::Required(name) | Constraint::Property(name) => vec![Step::Member(name.to_owned())],
+            _ => Vec::new(),
+        };
+        witness.offer(Violation { term, counterpart, route, is_changed });
+        witness
+    }
+}

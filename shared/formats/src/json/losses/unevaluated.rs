@@ -1,0 +1,136 @@
+//! `unevaluatedProperties` and `unevaluatedItems`, which depend on the other subschemas that apply to the same value.
+
+use super::formula::{Constraint, Keyword, TermId};
+use super::translate::{Translator, names_in};
+use crate::Exceeded;
+use crate::json_text::Value;
+use std::collections::{BTreeMap, HashSet};
+
+/// A cycle of conditional subschemas ends here.
+const MAX_GUARDS: usize = 16;
+
+/// A subschema that evaluates parts of the value if all its guards hold.
+struct Evaluator<'a> {
+    document: usize,
+    schema: Value<'a>,
+    guards: Vec<TermId>,
+}
+
+impl<'a> Translator<'_, 'a> {
+    /// Returns the schema itself first. `None` if the evaluators cannot be listed.
+    fn evaluators(&mut self, schema: Value<'a>) -> Result<Option<Vec<Evaluator<'a>>>, Exceeded> {
+        let mut waiting = vec![Evaluator { document: self.keyword.document, schema, guards: Vec::new() }];
+        let mut evaluators = Vec::new();
+        let mut seen = HashSet::new();
+        while let Some(outer) = waiting.pop() {
+            if outer.guards.len() > MAX_GUARDS {
+                return Ok(None);
+            }
+            if !seen.insert((outer.document, outer.schema.id(), outer.guards.clone())) {
+                continue;
+            }
+            for (name, value) in outer.schema.members() {
+                self.budget.spend(MAX_GUARDS * (1 + value.items().len() + value.members().len()))?;
+                let Some(inner) = self.evaluators_in(&outer, name, value) else { return Ok(None) };
+                waiting.extend(inner);
+            }
+            evaluators.push(outer);
+        }
+        Ok(Some(evaluators))
+    }
+
+    fn evaluators_in(&mut self, outer: &Evaluator<'a>, name: &'a str, value: Value<'a>) -> Option<Vec<Evaluator<'a>>> {
+        let document = outer.document;
+        let inner = |schema, guard: Option<TermId>| Evaluator {
+            document,
+            schema,
+            guards: outer.guards.iter().copied().chain(guard).collect(),
+        };
+        Some(match name {
+            "$ref" | "$dynamicRef" | "$recursiveRef" => {
+                let (document, target) = self.resolve(Keyword { document, name, value })?;
+                vec![Evaluator { document, ..inner(target, None) }]
+            }
+            "allOf" => value.items().map(|part| inner(part, None)).collect(),
+            "anyOf" | "oneOf" => {
+                value.items().map(|branch| inner(branch, Some(self.refer_to(document, branch)))).collect()
+            }
+            "dependentSchemas" => value
+                .members()
+                .map(|(name, part)| inner(part, Some(self.add(Constraint::Required(name), Vec::new()))))
+                .collect(),
+            "if" => {
+                let met = self.refer_to(document, value);
+                let unmet = self.add(Constraint::Not, vec![met]);
+                let parts = [("if", met), ("then", met), ("else", unmet)];
+                parts
+                    .into_iter()
+                    .filter_map(|(name, guard)| Some(inner(outer.schema.get(name)?, Some(guard))))
+                    .collect()
+            }
+            _ => Vec::new(),
+        })
+    }
+
+    /// The term equals its counterpart only if the whole schema around the keyword is unchanged.
+    fn opaque(&mut self, schema: Value<'a>) -> Vec<TermId> {
+        let operands = vec![self.refer_to(self.keyword.document, schema), self.subschema(self.keyword.value)];
+        vec![self.add(Constraint::Opaque(self.keyword.name), operands)]
+    }
+
+    pub(super) fn unevaluated_properties(&mut self, schema: Value<'a>) -> Result<Vec<TermId>, Exceeded> {
+        let Some(evaluators) = self.evaluators(schema)? else { return Ok(self.opaque(schema)) };
+        let mut guards_by_name = BTreeMap::<_, Vec<_>>::new();
+        let mut always_evaluated = HashSet::new();
+        let mut patterns = Vec::new();
+        // If one of these holds, no member is left.
+        let mut choices = Vec::new();
+        for (index, Evaluator { schema: part, guards, .. }) in evaluators.into_iter().enumerate() {
+            if guards.is_empty() {
+                always_evaluated.extend(names_in(part, "properties"));
+                patterns.extend(names_in(part, "patternProperties"));
+            } else if part.get("patternProperties").is_some() {
+                return Ok(self.opaque(schema));
+            }
+            let guard = self.add(Constraint::All, guards);
+            if part.get("additionalProperties").is_some() || (index > 0 && part.get("unevaluatedProperties").is_some())
+            {
+                choices.push(guard);
+            }
+            for name in names_in(part, "properties") {
+                guards_by_name.entry(name).or_default().push(guard);
+            }
+        }
+        let names: Vec<_> = guards_by_name.keys().copied().collect();
+        guards_by_name.retain(|name, _| !always_evaluated.contains(name));
+        if !guards_by_name.is_empty() && !patterns.is_empty() {
+            return Ok(self.opaque(schema));
+        }
+        let mut terms = vec![self.other_members(&names, &patterns)];
+        let rest = self.formulas.terms[terms[0]].operands[1];
+        for (name, mut guards) in guards_by_name {
+            guards.push(self.add(Constraint::Property(name), vec![rest]));
+            terms.push(self.add(Constraint::Any, guards));
+        }
+        choices.push(self.add(Constraint::All, terms));
+        Ok(vec![self.add(Constraint::Any, choices)])
+    }
+
+    pub(super) fn unevaluated_items(&mut self, schema: Value<'a>) -> Result<Vec<TermId>, Exceeded> {
+        let Some(evaluators) = self.evaluators(schema)? else { return Ok(self.opaque(schema)) };
+        let rest = self.subschema(self.keyword.value);
+        // The evaluator with the longest tuple demands the least, so it is enough that any one is satisfied.
+        let mut choices = Vec::new();
+        for (index, Evaluator { schema: part, mut guards, .. }) in evaluators.into_iter().enumerate() {
+            if part.get("contains").is_some() {
+                return Ok(self.opaque(schema));
+            }
+            if part.get("items").is_none() && (index == 0 || part.get("unevaluatedItems").is_none()) {
+                let first = part.get("prefixItems").map_or(0, |tuple| tuple.items().len());
+                guards.push(self.add(Constraint::ItemsFrom(first), vec![rest]));
+            }
+            choices.push(self.add(Constraint::All, guards));
+        }
+        Ok(vec![self.add(Constraint::Any, choices)])
+    }
+}

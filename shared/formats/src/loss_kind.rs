@@ -1,0 +1,65 @@
+//! The ways in which an accepted change harms records.
+
+/// The kind of a loss. Its name in reports is that of the variant, as in `PRECISION_LOST`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::EnumString, strum::IntoStaticStr)]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
+#[non_exhaustive]
+pub enum LossKind {
+    /// An Avro field seems to be renamed, and gets its default instead of the old values.
+    RenamedWithoutAlias,
+    /// Old readers get the default of an Avro field that was renamed with an alias.
+    AliasUnknownToReader,
+    /// An Avro alias is the name of another field that stays.
+    AliasTakesField,
+    /// A removed symbol of an Avro enum or of a closed Protobuf enum is read as the default.
+    SymbolReadAsDefault,
+    /// A number of a Protobuf enum stands for another constant.
+    SymbolChanged,
+    /// Old readers lack a new symbol of an enum that provides for this. It only decides the order of upgrades.
+    UnknownSymbol,
+    /// The same bytes mean another value, as after a change of scale or unit.
+    LogicalTypeChanged,
+    /// An integer is rounded to a floating point number.
+    PrecisionLost,
+    /// Avro bytes are read as a string.
+    BytesReadAsText,
+    /// The reader's type lacks some of the writer's values.
+    ValueDoesNotFit,
+    /// A Protobuf field or constant has another number.
+    NumberChanged,
+    /// The number of a removed Protobuf field returns under another name.
+    NumberReused,
+    /// A removed Protobuf number is not reserved. It harms only a later version.
+    NumberNotReserved,
+    /// A Protobuf field that is not set has another value.
+    DefaultChanged,
+    /// A Protobuf reader keeps one value of a repeated field at most.
+    RepeatedReadAsSingle,
+    /// Only the reader requires a Protobuf field that both versions have.
+    RequiredByReader,
+    /// A Protobuf field has a type with another encoding, or another message type.
+    TypeReplaced,
+    /// Protobuf fields that were set together share a oneof.
+    OneofKeepsOneValue,
+    /// The reader or its validator fails on a valid record.
+    RecordRefused,
+    /// The analysis cannot decide whether records are harmed.
+    Undecided,
+}
+
+impl LossKind {
+    /// The name in reports.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Whether it is only a hint, after which every stored record is still read as it was.
+    pub(crate) fn is_hint(self) -> bool {
+        matches!(self, Self::UnknownSymbol | Self::NumberNotReserved)
+    }
+
+    /// Whether the compatibility check looks for such changes too. They are losses only where it finds nothing.
+    pub(crate) fn is_incompatibility(self) -> bool {
+        matches!(self, Self::TypeReplaced | Self::OneofKeepsOneValue | Self::RecordRefused | Self::Undecided)
+    }
+}

@@ -1,0 +1,77 @@
+//! The losses between two enums.
+
+use super::TypePair;
+use crate::cause::{Cause, Direction};
+use crate::loss_kind::LossKind;
+use crate::protobuf::model::Enum;
+use crate::{Budget, Exceeded};
+use std::collections::{HashMap, HashSet};
+
+impl TypePair<'_, '_> {
+    pub(super) fn compare_enums(self, new: &Enum, old: &Enum, budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
+        self.spend(new.constants.len() + old.constants.len(), &new.reserved, budget)?;
+        let direction = self.search.direction;
+        let (reader, writer) = direction.arrange(new, old);
+        let numbers: HashMap<_, _> =
+            reader.constants.iter().map(|constant| (&*constant.name, constant.number)).collect();
+        let names: HashMap<_, _> =
+            reader.constants.iter().rev().map(|constant| (constant.number, &*constant.name)).collect();
+        // With `allow_alias`, a number keeps its meaning as long as it keeps one of its names.
+        let kept = writer.constants.iter().filter(|constant| numbers.get(&*constant.name) == Some(&constant.number));
+        let mut settled: HashSet<_> = kept.map(|constant| constant.number).collect();
+        let mut losses = Vec::new();
+        for constant in &writer.constants {
+            let written = constant.name.as_str();
+            let number = constant.number;
+            match (numbers.get(written), names.get(&number).copied()) {
+                (Some(&moved), read) if moved != number => {
+                    let (after, before) = direction.arrange(moved, number);
+                    losses.push(self.number_change(written, after, before, read));
+                }
+                _ if !settled.insert(number) => {}
+                (_, Some(read)) => {
+                    let (after, before) = direction.arrange(read, written);
+                    losses.push(self.loss(LossKind::SymbolChanged, after, &[written], |name| {
+                        format!("{name} has the number {number} of {before}, so {written} is read as {read}.")
+                    }));
+                }
+                _ if direction == Direction::Forward => {
+                    losses.push(self.loss(LossKind::UnknownSymbol, written, &[written], |name| {
+                        format!("{name} is new, and old readers do not know its number {number}.")
+                    }))
+                }
+                _ => {
+                    if self.new.is_closed {
+                        losses.push(self.loss(LossKind::SymbolReadAsDefault, written, &[written], |name| {
+                            format!(
+                                "{name} is removed from a closed enum, so a field with {written} is read as not set."
+                            )
+                        }));
+                    }
+                    losses.extend(self.missing_reservation(written, number, &new.reserved));
+                }
+            }
+        }
+        losses.extend(self.first_constant_change(new, old));
+        Ok(losses)
+    }
+
+    /// The first constant of an enum is the value of a field that is not set.
+    fn first_constant_change(self, new: &Enum, old: &Enum) -> Option<Cause> {
+        let after = new.constants.first()?;
+        let before = old.constants.first()?;
+        // An open enum begins with zero, although normalizing sorts negative constants before it.
+        let default = |is_closed, first| if is_closed { first } else { 0 };
+        if default(self.new.is_closed, after.number) == default(self.old.is_closed, before.number)
+            || after.name == before.name
+        {
+            return None;
+        }
+        Some(self.loss(LossKind::DefaultChanged, &after.name, &[], |name| {
+            format!(
+                "{name} replaces {} as the first constant, so a field that is not set reads differently.",
+                before.name
+            )
+        }))
+    }
+}

@@ -1,0 +1,271 @@
+//! The losses between two messages.
+
+use super::types::{FieldType, NamedType, ValueType};
+use super::{PairName, TypePair};
+use crate::cause::{Cause, Step, brief};
+use crate::loss_kind::LossKind;
+use crate::protobuf::default_value::parse_integer;
+use crate::protobuf::model::{Field, Label, Message};
+use crate::protobuf::outline::labelled;
+use crate::protobuf::scope::Scope;
+use crate::{Budget, Exceeded};
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
+
+type FieldsByNumber<'a> = BTreeMap<i32, &'a Field>;
+
+fn fields_by_number(message: &Message) -> FieldsByNumber<'_> {
+    let in_oneofs = message.oneofs.items.iter().flat_map(|oneof| &oneof.fields);
+    message.fields.iter().chain(in_oneofs).map(|field| (field.tag, field)).collect()
+}
+
+struct TypedField<'a> {
+    field: &'a Field,
+    resolved: FieldType<'a>,
+}
+
+/// The value of a field that is not set, whatever its spelling.
+#[derive(PartialEq)]
+enum DefaultValue<'a> {
+    Integer(i128),
+    FloatBits(u64),
+    Text(&'a str),
+}
+
+impl TypedField<'_> {
+    fn is_repeated(&self) -> bool {
+        self.field.label == Some(Label::Repeated) || self.resolved.key.is_some()
+    }
+
+    fn default_text(&self) -> &str {
+        match (&self.field.default, &self.resolved.value) {
+            (Some(text), _) => text,
+            (None, ValueType::Scalar("string" | "bytes")) => "",
+            (None, ValueType::Scalar("bool")) => "false",
+            (None, ValueType::Named(NamedType { is_closed: true, definition, .. })) => definition
+                .as_enum()
+                .and_then(|definition| definition.constants.first())
+                .map_or("0", |first| &first.name),
+            (None, _) => "0",
+        }
+    }
+
+    fn default_value(&self) -> DefaultValue<'_> {
+        let text = self.default_text();
+        let value = match &self.resolved.value {
+            ValueType::Scalar("string" | "bytes") => None,
+            ValueType::Scalar("bool") => Some(DefaultValue::Integer((text == "true").into())),
+            ValueType::Scalar("float") => {
+                text.parse().ok().map(|value: f32| DefaultValue::FloatBits(value.to_bits().into()))
+            }
+            ValueType::Scalar("double") => text.parse().ok().map(|value: f64| DefaultValue::FloatBits(value.to_bits())),
+            other => {
+                let constant = other
+                    .as_enum()
+                    .and_then(|definition| definition.constants.iter().find(|constant| constant.name == text));
+                constant
+                    .map(|constant| constant.number.into())
+                    .or_else(|| parse_integer(text))
+                    .map(DefaultValue::Integer)
+            }
+        };
+        value.unwrap_or(DefaultValue::Text(text))
+    }
+}
+
+impl<'a> TypePair<'_, 'a> {
+    /// Adds the pairs of types that the fields lead to to `inner`.
+    pub(super) fn compare_messages(
+        self,
+        new: &'a Message,
+        old: &'a Message,
+        inner: &mut Vec<Arc<PairName>>,
+        budget: &mut Budget,
+    ) -> Result<Vec<Cause>, Exceeded> {
+        let direction = self.search.direction;
+        let [new_fields, old_fields] = [new, old].map(fields_by_number);
+        self.spend(new_fields.len() + old_fields.len(), &new.reserved, budget)?;
+        let [new_scope, old_scope] = [self.new, self.old].map(|named| Scope::of_package(&named.full_name));
+        let (read, written) = direction.arrange(&new_fields, &old_fields);
+        let new_numbers: HashMap<_, _> = new_fields.values().map(|field| (&field.name, field.tag)).collect();
+        let mut losses = Vec::new();
+        for (&number, &before) in &old_fields {
+            if let Some(&moved) = new_numbers.get(&before.name).filter(|moved| **moved != number) {
+                let read_as = read.get(&direction.arrange(moved, number).1).map(|field| &*field.name);
+                losses.push(self.number_change(&before.name, moved, number, read_as));
+                continue;
+            }
+            let Some(&after) = new_fields.get(&number) else {
+                losses.extend(self.missing_reservation(&before.name, number, &new.reserved));
+                continue;
+            };
+            if after.name != before.name {
+                let (to, from) = direction.arrange(&after.name, &before.name);
+                losses.push(self.loss(LossKind::NumberReused, &after.name, &[from], |name| {
+                    format!(
+                        "{name} has the number {number} of the removed field {}, so values of {from} are read as {to}.",
+                        before.name
+                    )
+                }));
+            }
+            let Some(resolved) = self.search.new.field_type(&new_scope, &after.type_name) else { continue };
+            let after = TypedField { field: after, resolved };
+            let Some(resolved) = self.search.old.field_type(&old_scope, &before.type_name) else { continue };
+            let before = TypedField { field: before, resolved };
+            let (reader, writer) = direction.arrange(&after, &before);
+            losses.extend(FieldPair { owners: self, reader, writer }.compare(inner, budget)?);
+        }
+        for field in
+            read.values().filter(|field| field.label == Some(Label::Required) && !written.contains_key(&field.tag))
+        {
+            let (reader, writer) = direction.arrange("new", "old");
+            losses.push(self.loss(LossKind::RecordRefused, &field.name, &[], |name| {
+                format!("The {reader} version requires {name}, so it refuses {writer} records, which lack it.")
+            }));
+        }
+        let (reader, writer) = direction.arrange(new, old);
+        losses.extend(self.merged_into_oneofs(reader, writer, written));
+        Ok(losses)
+    }
+
+    fn merged_into_oneofs(self, reader: &Message, writer: &Message, written: &FieldsByNumber<'_>) -> Vec<Cause> {
+        let oneofs: HashMap<_, _> = writer
+            .oneofs
+            .items
+            .iter()
+            .flat_map(|oneof| oneof.fields.iter().map(|field| (field.tag, &oneof.name)))
+            .collect();
+        let mut losses = Vec::new();
+        for oneof in &reader.oneofs.items {
+            let mut members = oneof.fields.iter().filter_map(|field| written.get(&field.tag));
+            let Some(first) = members.next() else { continue };
+            let shared = oneofs.get(&first.tag);
+            let Some(second) = members.find(|other| shared.is_none() || oneofs.get(&other.tag) != shared) else {
+                continue;
+            };
+            losses.push(self.loss(LossKind::OneofKeepsOneValue, &oneof.name, &[&first.name, &second.name], |name| {
+                format!(
+                    "A record may have both {} and {}, of which the reader's oneof {name} keeps one.",
+                    first.name, second.name
+                )
+            }));
+        }
+        losses
+    }
+}
+
+/// The fields of one number.
+#[derive(Clone, Copy)]
+struct FieldPair<'p, 'a> {
+    owners: TypePair<'p, 'a>,
+    reader: &'p TypedField<'a>,
+    writer: &'p TypedField<'a>,
+}
+
+impl<'a> FieldPair<'_, 'a> {
+    fn compare(self, inner: &mut Vec<Arc<PairName>>, budget: &mut Budget) -> Result<Option<Cause>, Exceeded> {
+        if self.is_type_replaced() {
+            return Ok(Some(self.type_change(LossKind::TypeReplaced, "its values are dropped, misread or refused")));
+        }
+        let search = self.owners.search;
+        let of_values = match search.direction.arrange(&self.reader.resolved.value, &self.writer.resolved.value) {
+            (ValueType::Named(new), ValueType::Named(old))
+                if new.full_name != old.full_name && new.definition.as_enum().is_some() =>
+            {
+                self.enum_replacement(new, old, budget)?
+            }
+            (ValueType::Named(new), ValueType::Named(old)) => {
+                inner.extend(search.name_pair(new, old));
+                None
+            }
+            _ => self.unfit_value(),
+        };
+        Ok(self.label_change().or_else(|| self.default_change()).or_else(|| self.unfit_key()).or(of_values))
+    }
+
+    fn is_type_replaced(self) -> bool {
+        let [read, written] = [self.reader, self.writer].map(|TypedField { field, resolved }| {
+            let message = match &resolved.value {
+                ValueType::Named(named) if !field.is_delimited => {
+                    named.definition.message().map(|message| &message.name)
+                }
+                _ => None,
+            };
+            (resolved.key.as_ref().map(ValueType::encoding), resolved.value.encoding(), field.is_delimited, message)
+        });
+        read != written
+    }
+
+    fn type_change(self, kind: LossKind, effect: &str) -> Cause {
+        let (new, old) = self.owners.search.direction.arrange(self.reader.field, self.writer.field);
+        let [after, before] = [new, old].map(|field| brief(&labelled(field.label, &field.type_name)));
+        self.owners.loss(kind, &new.name, &[&self.writer.field.name], |name| {
+            format!("The type of {name} (number {}) changes from {before} to {after}, so {effect}.", new.tag)
+        })
+    }
+
+    fn label_change(self) -> Option<Cause> {
+        if self.writer.is_repeated() && !self.reader.is_repeated() {
+            return Some(self.type_change(LossKind::RepeatedReadAsSingle, "a reader keeps one value at most"));
+        }
+        if self.reader.field.label != Some(Label::Required) || self.writer.field.label == Some(Label::Required) {
+            return None;
+        }
+        let mut loss = self.type_change(LossKind::RequiredByReader, "a reader refuses a message without it");
+        loss.probe.route.clear();
+        Some(loss)
+    }
+
+    fn default_change(self) -> Option<Cause> {
+        let (new, old) = self.owners.search.direction.arrange(self.reader, self.writer);
+        // The comparison of the two enums reports another first constant.
+        let is_left_to_enums =
+            [new, old].iter().all(|side| side.field.default.is_none() && side.resolved.value.as_enum().is_some());
+        let has_no_default = self.writer.field.label == Some(Label::Required) || self.writer.is_repeated();
+        if is_left_to_enums || has_no_default || new.default_value() == old.default_value() {
+            return None;
+        }
+        let [after, before] = [new, old].map(|side| brief(side.default_text()));
+        Some(self.owners.loss(LossKind::DefaultChanged, &new.field.name, &[], |name| {
+            format!("The default of {name} changes from \"{before}\" to \"{after}\", so a message without the field reads differently.")
+        }))
+    }
+
+    fn unfit_key(self) -> Option<Cause> {
+        let unfit = self.writer.resolved.key.as_ref()?.find_unfit_value(self.reader.resolved.key.as_ref()?)?;
+        let mut loss = self.type_change(LossKind::ValueDoesNotFit, &format!("the key {}", unfit.effect));
+        loss.probe.value = Some(format!("{{\"{}\": null}}", unfit.value));
+        Some(loss)
+    }
+
+    fn unfit_value(self) -> Option<Cause> {
+        let written = &self.writer.resolved.value;
+        let unfit = written.find_unfit_value(&self.reader.resolved.value)?;
+        let mut loss = self.type_change(LossKind::ValueDoesNotFit, &unfit.effect);
+        loss.probe.value = Some(if written.as_enum().is_some() { unfit.value } else { format!("\"{}\"", unfit.value) });
+        Some(loss)
+    }
+
+    /// Neither enum need have changed, so the loss is the field's.
+    fn enum_replacement(
+        self,
+        new: &NamedType<'a>,
+        old: &NamedType<'a>,
+        budget: &mut Budget,
+    ) -> Result<Option<Cause>, Exceeded> {
+        let Some((after, before)) = new.definition.as_enum().zip(old.definition.as_enum()) else { return Ok(None) };
+        let losses = TypePair { search: self.owners.search, new, old }.compare_enums(after, before, budget)?;
+        // The first constant usually means "not set" in both, so a later one is the better example.
+        let by_kind = losses.iter().filter_map(|loss| Some((loss.loss_kind()?, loss)));
+        let worst =
+            by_kind.filter(|(kind, _)| *kind != LossKind::NumberNotReserved).max_by_key(|(kind, _)| !kind.is_hint());
+        Ok(worst.map(|(kind, example)| {
+            let mut loss = self.type_change(kind, "its constants differ");
+            loss.sentence = format!("{} {}", loss.sentence, example.sentence);
+            if let Some(Step::Member(constant)) = example.probe.route.first() {
+                loss.probe.value = Some(format!("\"{constant}\""));
+            }
+            loss
+        }))
+    }
+}

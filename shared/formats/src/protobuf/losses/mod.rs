@@ -1,0 +1,258 @@
+//! The losses of Protobuf. The types of a file are paired by their full names, wherever the other version defines them, and their
+//! fields lead to further pairs. So a moved type is compared, and an imported type only if a record can contain it.
+
+mod enums;
+mod messages;
+mod types;
+
+use super::built_in;
+use super::features;
+use super::link::Linker;
+use super::model::{File, Reserved, Syntax, Type};
+use super::names::{Origin, TypeInfo};
+use super::option::features_of;
+use super::scope::Scope;
+use super::shared_file::Import;
+use super::symbols::join;
+use super::type_name::{self, Written};
+use crate::cause::{Cause, Direction, Edit, Probe, Site, Step};
+use crate::loss_kind::LossKind;
+use crate::{Budget, Exceeded, MAX_DIFFERENCES};
+use std::collections::{HashMap, HashSet, VecDeque};
+use std::sync::Arc;
+use types::{FieldType, NamedType, ValueType};
+
+/// One version.
+pub(super) struct LinkedFile<'a> {
+    /// The file and its imports as they are written.
+    pub(super) file: &'a File,
+    pub(super) imports: &'a [Import],
+    /// Finds types with their features applied and their groups expanded.
+    pub(super) linker: Linker<'a>,
+    /// The numbers of the imports and of the file, if both versions are in one pool.
+    pub(super) identities: Option<&'a [usize]>,
+}
+
+/// The number of a file with its imports in a pool, and the address of a definition in it.
+type TypeKey = (Option<usize>, usize);
+
+/// A type of the new version and one of the old.
+#[derive(Debug)]
+struct PairName {
+    keys: [TypeKey; 2],
+    full_names: [String; 2],
+}
+
+/// The pairs of a pool that have no loss of their own, with the pairs that their fields lead to.
+#[derive(Debug, Default)]
+pub(super) struct HarmlessPairs(HashMap<([TypeKey; 2], Direction), Vec<Arc<PairName>>>);
+
+impl<'a> LinkedFile<'a> {
+    fn named(&self, full_name: String, info: TypeInfo<'a>) -> NamedType<'a> {
+        let TypeInfo { package, origin, definition, .. } = info;
+        NamedType { full_name, package, origin, definition, is_closed: self.is_closed_enum(info) }
+    }
+
+    fn is_closed_enum(&self, info: TypeInfo<'a>) -> bool {
+        let Type::Enum(definition) = info.definition else { return false };
+        let file: &File = match info.origin {
+            Origin::Local => self.file,
+            Origin::Reference(index) => &self.imports[index].file,
+            Origin::BuiltIn(_) => return false,
+        };
+        let mut is_closed = matches!(file.syntax, None | Some(Syntax::Proto2)) && !features::apply_to(file);
+        for (name, value) in features_of(&file.options).into_iter().chain(features_of(&definition.options.items)) {
+            if name == "enum_type" {
+                is_closed = value.plain() == "CLOSED";
+            }
+        }
+        is_closed
+    }
+
+    /// The entry of a map is compared as a part of its field.
+    fn find(&self, full_name: &str) -> Option<NamedType<'a>> {
+        let info = self.linker.type_of(full_name).filter(|info| !info.is_map)?;
+        Some(self.named(full_name.to_owned(), info))
+    }
+
+    fn value_type(&self, scope: &Scope, name: &'a str) -> Option<ValueType<'a>> {
+        if type_name::is_scalar(name) {
+            return Some(ValueType::Scalar(name));
+        }
+        let (full_name, info) = self.linker.resolve_type(scope, name)?;
+        Some(ValueType::Named(self.named(full_name, info)))
+    }
+
+    /// Returns `None` if a name is not defined, as in an early version that is read without its imports.
+    fn field_type(&self, scope: &Scope, written: &'a str) -> Option<FieldType<'a>> {
+        let map = |scope, key, value| {
+            Some(FieldType { key: Some(ValueType::Scalar(key)), value: self.value_type(scope, value)? })
+        };
+        if let Written::Map { key, value } = type_name::read(written).ok()? {
+            return map(scope, key, value);
+        }
+        match self.value_type(scope, written)? {
+            ValueType::Named(NamedType { definition: Type::Message(entry), .. })
+                if super::names::is_map_entry(entry) =>
+            {
+                let part = |number| entry.fields.iter().find(|field| field.tag == number);
+                map(scope, &part(1)?.type_name, &part(2)?.type_name)
+            }
+            value => Some(FieldType { key: None, value }),
+        }
+    }
+
+    fn key(&self, named: &NamedType<'_>) -> TypeKey {
+        let identity = self.identities.and_then(|identities| match named.origin {
+            Origin::Local => identities.last(),
+            Origin::Reference(index) => identities.get(index),
+            Origin::BuiltIn(_) => None,
+        });
+        (identity.copied(), std::ptr::from_ref(named.definition).addr())
+    }
+
+    fn import_path(&self, named: &NamedType<'_>) -> Option<&'a str> {
+        if let Origin::Reference(index) = named.origin { Some(&self.imports[index].name) } else { None }
+    }
+
+    /// Clients send the built-in files of their own release.
+    fn is_built_in(&self, named: &NamedType<'_>) -> bool {
+        matches!(named.origin, Origin::BuiltIn(_)) || self.import_path(named).and_then(built_in::index_of).is_some()
+    }
+
+    /// The full names of the types that the file defines or imports publicly.
+    fn exported_names(&self) -> Vec<String> {
+        let public = self.imports.iter().filter(|import| self.file.public_imports.contains(&import.name));
+        let files = std::iter::once(self.file).chain(public.map(|import| &**import.file));
+        let mut waiting: VecDeque<_> =
+            files.map(|file| (file.package.clone().unwrap_or_default(), &file.types[..])).collect();
+        let mut names = Vec::new();
+        while let Some((scope, types)) = waiting.pop_front() {
+            for definition in types {
+                let name = join(&scope, definition.name());
+                names.push(name.clone());
+                waiting.push_back((name, definition.nested()));
+            }
+        }
+        names
+    }
+}
+
+pub(super) struct LossSearch<'a> {
+    pub(super) new: LinkedFile<'a>,
+    pub(super) old: LinkedFile<'a>,
+    pub(super) direction: Direction,
+}
+
+impl<'a> LossSearch<'a> {
+    /// Adds the losses to `losses`. Each renamed field is among them as [`LossKind::NumberReused`], since only a third version tells
+    /// the two apart.
+    pub(super) fn run(
+        &self,
+        harmless: &mut HarmlessPairs,
+        budget: &mut Budget,
+        losses: &mut Vec<Cause>,
+    ) -> Result<(), Exceeded> {
+        let names = self.new.exported_names().into_iter().chain(self.old.exported_names());
+        let mut waiting: VecDeque<_> =
+            names.filter_map(|name| self.name_pair(&self.new.find(&name)?, &self.old.find(&name)?)).collect();
+        let mut seen = HashSet::new();
+        let mut counts = HashMap::<_, usize>::new();
+        while let Some(name) = waiting.pop_front() {
+            budget.spend(1)?;
+            if !seen.insert(name.keys) {
+                continue;
+            }
+            if let Some(inner) = harmless.0.get(&(name.keys, self.direction)) {
+                waiting.extend(inner.iter().cloned());
+                continue;
+            }
+            let Some((new, old)) = self.new.find(&name.full_names[0]).zip(self.old.find(&name.full_names[1])) else {
+                continue;
+            };
+            let pair = TypePair { search: self, new: &new, old: &old };
+            let mut inner = Vec::new();
+            let own = match (new.definition, old.definition) {
+                (Type::Message(new), Type::Message(old)) => pair.compare_messages(new, old, &mut inner, budget)?,
+                (Type::Enum(new), Type::Enum(old)) => pair.compare_enums(new, old, budget)?,
+                _ => Vec::new(),
+            };
+            waiting.extend(inner.iter().cloned());
+            if own.is_empty() {
+                harmless.0.insert((name.keys, self.direction), inner);
+            }
+            // Each kind has its own limit, so that hints cannot crowd out a loss.
+            for loss in own {
+                let count = counts.entry(loss.kind).or_default();
+                *count += 1;
+                if *count <= MAX_DIFFERENCES {
+                    losses.push(loss);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns `None` if the two are known to be the same.
+    fn name_pair(&self, new: &NamedType<'a>, old: &NamedType<'a>) -> Option<Arc<PairName>> {
+        let keys = [self.new.key(new), self.old.key(old)];
+        let is_unchanged = keys[0] == keys[1] && keys[0].0.is_some();
+        if is_unchanged || (self.new.is_built_in(new) && self.old.is_built_in(old)) {
+            return None;
+        }
+        Some(Arc::new(PairName { keys, full_names: [new.full_name.clone(), old.full_name.clone()] }))
+    }
+}
+
+#[derive(Clone, Copy)]
+struct TypePair<'p, 'a> {
+    search: &'p LossSearch<'a>,
+    new: &'p NamedType<'a>,
+    old: &'p NamedType<'a>,
+}
+
+impl TypePair<'_, '_> {
+    /// Each member may be resolved in its scope, get a sentence with its full name, and be looked up in the reservations.
+    fn spend(self, members: usize, reserved: &[Vec<Reserved>], budget: &mut Budget) -> Result<(), Exceeded> {
+        let reservations: usize = reserved.iter().map(Vec::len).sum();
+        budget.spend(members.saturating_mul(2 + (self.new.full_name.len() + reservations) / 16))
+    }
+
+    /// Returns a loss at a member, which shows in a record that has the writer's members `written`.
+    fn loss(self, kind: LossKind, member: &str, written: &[&str], sentence: impl FnOnce(&str) -> String) -> Cause {
+        let name = join(&self.new.full_name, member);
+        let site = Site {
+            reference: self.search.new.import_path(self.new).map(str::to_owned),
+            owner: self.new.full_name[self.new.package.len()..].trim_start_matches('.').to_owned(),
+            member: Some(member.to_owned()),
+        };
+        let probe = Probe {
+            type_name: self.search.direction.arrange(self.new, self.old).1.full_name.clone(),
+            route: written.iter().map(|&name| Step::Member(name.to_owned())).collect(),
+            value: None,
+        };
+        Cause { kind: kind.name(), sentence: sentence(&name), name, site, probe, ..Cause::default() }
+    }
+
+    /// `read_as` is the reader's member with the number that the writer gives to this one.
+    fn number_change(self, member: &str, new: i32, old: i32, read_as: Option<&str>) -> Cause {
+        let effect = read_as.map_or_else(|| "lost".to_owned(), |other| format!("read as {other}"));
+        self.loss(LossKind::NumberChanged, member, &[member], |name| {
+            format!("The number of {name} changes from {old} to {new}, so its values are {effect}.")
+        })
+    }
+
+    fn missing_reservation(self, member: &str, number: i32, reserved: &[Vec<Reserved>]) -> Option<Cause> {
+        let covers =
+            |item: &Reserved| matches!(item, Reserved::Tags(tags) if (tags.first()..=tags.last()).contains(&number));
+        if self.search.direction == Direction::Forward || reserved.iter().flatten().any(covers) {
+            return None;
+        }
+        let loss = self.loss(LossKind::NumberNotReserved, member, &[member], |name| {
+            format!(
+                "{name} is removed and its number {number} is not reserved, so a later use would misread old values."
+            )
+        });
+        Some(Cause { edit: Some(Edit::Reserve(number)), ..loss })
+    }
+}
