@@ -1,22 +1,25 @@
 """What an operator sees of an outage of the table. tests/protocol/crowd has the promises to clients, in simulated time."""
+import pytest
+
 from copying import schema
 from exporting import Registry, until
 from serve.stub import Response, forward
 
 
-def test_the_log_the_probe_and_the_doctor_name_an_outage(serve, registrar, stub, dynamodb, tmp_path):
+@pytest.mark.parametrize(("error", "status"), [("InternalServerError", 500), ("ExpiredTokenException", 400)])
+def test_the_log_the_probe_and_the_doctor_name_an_outage(serve, registrar, stub, dynamodb, tmp_path, error, status):
     faults = []
     table = stub(lambda request: faults[0] if faults else forward(dynamodb, request))
     with (tmp_path / "log").open("w") as log:
-        registry = Registry(serve("--table", "failing", "--endpoint", table.url, "--create-table", log=log).url)
+        registry = Registry(serve("--table", f"failing-{status}", "--endpoint", table.url, "--create-table", log=log).url)
     registry.register("a", schema(1))
     known = registry.get("/schemas/ids/1")
     before = len((tmp_path / "log").read_text())
-    faults.append(Response({"__type": "InternalServerError"}, 500))
+    faults.append(Response({"__type": error}, status))
     assert [registry.get("/schemas/ids/1"), registry.get("/ready")] == [known, {"status": "degraded"}]
     done = registrar("doctor", "--url", registry.url)
     assert done.returncode == 6 and "an outage" in done.stdout and "table failing" in done.stdout, done
     faults.clear()
     until(lambda: registry.get("/ready") == {"status": "UP"})
     began, ended = (tmp_path / "log").read_text()[before:].splitlines()
-    assert "has begun" in began and "InternalServerError" in began and "has ended" in ended
+    assert "has begun" in began and error in began and "has ended" in ended

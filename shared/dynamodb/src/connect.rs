@@ -1,6 +1,6 @@
 //! How the table is reached.
 
-use crate::{CaCertificates, DynamoDb};
+use crate::{ConnectionPool, DynamoDb};
 use aws_credential_types::provider::SharedCredentialsProvider;
 use aws_sdk_dynamodb::Client;
 use aws_sdk_dynamodb::config::retry::RetryConfig;
@@ -26,14 +26,16 @@ pub struct Connection {
     pub region: Option<String>,
     /// The credentials. Without them, calls are refused before they are sent.
     pub credentials: Option<SharedCredentialsProvider>,
-    /// What carries the calls; HTTPS over the network where absent.
+    /// The connections over the network.
+    pub pool: ConnectionPool,
+    /// What carries the calls instead of the pool, in tests.
     pub http_client: Option<SharedHttpClient>,
 }
 
 impl DynamoDb {
     /// A client of the table. Nothing is sent yet.
     pub fn connect(connection: Connection, runtime: &Runtime) -> Self {
-        let http_client = connection.http_client.unwrap_or_else(|| CaCertificates::default().client());
+        let http_client = connection.http_client.unwrap_or_else(|| connection.pool.http_client());
         let timeouts = TimeoutConfig::builder()
             .connect_timeout(CONNECT_TIMEOUT)
             .operation_attempt_timeout(ATTEMPT_TIMEOUT)
@@ -61,7 +63,7 @@ impl DynamoDb {
         if let Some(credentials) = connection.credentials {
             config = config.credentials_provider(credentials);
         }
-        Self { client: Client::from_conf(config.build()), table: connection.table }
+        Self { client: Client::from_conf(config.build()), table: connection.table, pool: connection.pool }
     }
 
     /// The client of the SDK, for calls that the registry does not make.
@@ -109,6 +111,7 @@ mod tests {
             endpoint,
             region: Some(region.to_owned()),
             credentials: Some(SharedCredentialsProvider::new(credentials.provider_name("test").build())),
+            pool: ConnectionPool::default(),
             http_client: Some(http_client_fn(move |_, _| connector.clone())),
         };
         DynamoDb::connect(connection, &Runtime::system()).client().list_tables().send().await.unwrap_err();

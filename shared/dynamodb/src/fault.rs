@@ -10,6 +10,7 @@ use std::error::Error;
 const IN_PROGRESS: &str = "TransactionInProgressException";
 
 const DENIED: &str = "AccessDeniedException";
+const EXPIRED: &str = "ExpiredTokenException";
 const NO_TABLE: &str = "ResourceNotFoundException";
 
 /// Parts of the messages about an item or a transaction that is too large. The code is that of every invalid request. The last
@@ -30,7 +31,7 @@ const TRANSIENT: [&str; 8] = [
 
 const REFUSED: [&str; 8] = [
     DENIED,
-    "ExpiredTokenException",
+    EXPIRED,
     "IncompleteSignatureException",
     "InvalidSignatureException",
     "MissingAuthenticationTokenException",
@@ -82,6 +83,7 @@ where
             } else if REFUSED.contains(&code) {
                 let cause = match code {
                     NO_TABLE => RefusalCause::MissingTable,
+                    EXPIRED => RefusalCause::ExpiredCredentials,
                     DENIED => RefusalCause::Denied,
                     _ => RefusalCause::Other,
                 };

@@ -6,6 +6,7 @@ mod expression;
 mod fault;
 mod item;
 mod late_roots;
+mod pool;
 mod protect;
 mod read;
 mod tls;
@@ -15,6 +16,7 @@ mod write;
 pub use connect::{Connection, default_region};
 pub use fault::{is_bad_certificate, is_denied, is_missing_table};
 pub use item::from_sdk;
+pub use pool::ConnectionPool;
 pub use registrar_net::AwsEndpoint;
 pub use tls::CaCertificates;
 
@@ -29,6 +31,7 @@ use std::sync::Arc;
 pub struct DynamoDb {
     client: Client,
     table: String,
+    pool: ConnectionPool,
 }
 
 impl Table for DynamoDb {
@@ -53,6 +56,10 @@ impl Table for DynamoDb {
 
     fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
         Box::pin(self.write_item(write))
+    }
+
+    fn reconnect(&self) {
+        self.pool.reconnect();
     }
 
     fn create(&self) -> Call<'_, ()> {

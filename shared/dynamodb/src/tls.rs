@@ -1,5 +1,6 @@
 //! HTTPS to AWS: which certificates are trusted.
 
+use crate::ConnectionPool;
 use crate::connect::CONNECT_TIMEOUT;
 use crate::late_roots::LateRoots;
 use aws_smithy_http_client::tls::rustls_provider::CryptoMode;
@@ -28,22 +29,29 @@ impl CaCertificates {
         context.map(Self).map_err(|error| error.to_string())
     }
 
-    /// Returns a client for the SDK.
+    /// Returns a client for the SDK's sources of credentials.
     pub fn client(&self) -> SharedHttpClient {
         Builder::new().tls_provider(PROVIDER).tls_context(self.0.clone().unwrap_or_default()).build_https()
     }
 
-    /// Returns a connector for a function. Without a bundle it trusts the roots of Amazon, and those of the system only after a
+    /// Returns the connections of a server or a command.
+    pub fn pool(self) -> ConnectionPool {
+        let context = self.0.unwrap_or_default();
+        ConnectionPool::new(move || SharedHttpConnector::new(connector(context.clone())))
+    }
+
+    /// Returns the connections of a function. Without a bundle it trusts the roots of Amazon, and those of the system only after a
     /// certificate that these do not certify.
-    pub fn connector(&self) -> SharedHttpConnector {
-        if let Some(bundle) = &self.0 {
-            return SharedHttpConnector::new(connector(bundle.clone()));
+    pub fn pool_for_function(self) -> ConnectionPool {
+        if self.0.is_some() {
+            return self.pool();
         }
-        let first = connector(trusting(AMAZON_ROOTS).unwrap_or_default());
-        SharedHttpConnector::new(LateRoots {
-            first,
-            second: Arc::default(),
-            make_second: || connector(TlsContext::default()),
+        ConnectionPool::new(|| {
+            SharedHttpConnector::new(LateRoots {
+                first: connector(trusting(AMAZON_ROOTS).unwrap_or_default()),
+                second: Arc::default(),
+                make_second: || connector(TlsContext::default()),
+            })
         })
     }
 }

@@ -12,7 +12,6 @@ use crate::secrets::{self, Secrets};
 use crate::signing_key::{self, SecretKey};
 use crate::{Front, extra_settings, keys, kms, settings, time};
 use aws_credential_types::provider::SharedCredentialsProvider;
-use aws_smithy_runtime_api::client::http::http_client_fn;
 use futures_util::future::LocalBoxFuture;
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
 use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, is_bad_certificate};
@@ -210,7 +209,7 @@ fn needed(lookup: &impl Fn(&str) -> Option<String>, name: &str) -> Result<String
 
 fn connection(lookup: &impl Fn(&str) -> Option<String>) -> Result<Connection, InitError> {
     let credentials = aws::credentials(lookup).map_err(InitError)?;
-    let connector = CaCertificates::from_environment(lookup).map_err(InitError)?.connector();
+    let pool = CaCertificates::from_environment(lookup).map_err(InitError)?.pool_for_function();
     Ok(Connection {
         table: needed(lookup, declared::REGISTRAR_TABLE.name())?,
         endpoint: AwsEndpoint::from_variables("dynamodb", lookup)
@@ -218,7 +217,8 @@ fn connection(lookup: &impl Fn(&str) -> Option<String>) -> Result<Connection, In
             .unless(lookup(declared::REGISTRAR_ENDPOINT.name())),
         region: [declared::REGISTRAR_REGION.name(), "AWS_REGION", "AWS_DEFAULT_REGION"].into_iter().find_map(lookup),
         credentials: Some(SharedCredentialsProvider::new(credentials)),
-        http_client: Some(http_client_fn(move |_, _| connector.clone())),
+        pool,
+        http_client: None,
     })
 }
 

@@ -2,6 +2,7 @@
 
 use crate::connector::{Connector, SharedConnector};
 use crate::error::{Cause, NoResponse, Symptom, certificate_error, with_causes};
+use crate::pool::RenewablePool;
 use crate::proxy::{Proxies, Proxy, is_https};
 use crate::trust::{LazyTls, Trust};
 use bytes::Bytes;
@@ -13,11 +14,13 @@ use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::TokioExecutor;
 use rustls::sign::CertifiedKey;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 const AGENT: HeaderValue = HeaderValue::from_static(concat!("registrar/", env!("CARGO_PKG_VERSION")));
 /// How `hyper-util` words a 407 to CONNECT. The type of its error is private.
 const TUNNEL_REFUSED: &str = "proxy authorization required";
+
+type HyperClient = Client<SharedConnector, Full<Bytes>>;
 
 /// The settings of a client.
 #[derive(Clone, Debug)]
@@ -48,10 +51,10 @@ impl ClientOptions {
 #[derive(Clone, Debug)]
 pub struct ViaProxy(pub String);
 
-/// A client for `http` and `https` URLs. It keeps its connections, and its clones share them.
+/// A client for `http` and `https` URLs. Its clones share its connections, which it keeps until one fails or all are idle for 30 seconds.
 #[derive(Clone, Debug)]
 pub struct HttpsClient {
-    pool: Client<SharedConnector, Full<Bytes>>,
+    pool: Arc<RenewablePool<HyperClient>>,
     connector: Arc<Connector>,
     timeout: Duration,
     max_bytes: usize,
@@ -62,8 +65,15 @@ impl HttpsClient {
     pub fn new(options: ClientOptions) -> Self {
         let tls = LazyTls::new(options.trust, options.client_certificate);
         let connector = Arc::new(Connector::new(options.proxies, tls, options.connect_timeout));
-        let pool = Client::builder(TokioExecutor::new()).build(SharedConnector(Arc::clone(&connector)));
+        let shared = SharedConnector(Arc::clone(&connector));
+        let pool = Arc::new(RenewablePool::new(move || Client::builder(TokioExecutor::new()).build(shared.clone())));
         Self { pool, connector, timeout: options.timeout, max_bytes: options.max_bytes }
+    }
+
+    /// Makes the next request open a new connection.
+    #[doc(hidden)]
+    pub fn reconnect(&self) {
+        self.pool.reconnect();
     }
 
     /// Fails if the variable that names the proxy of this URL is wrong.
@@ -92,8 +102,12 @@ impl HttpsClient {
 
     async fn attempt(&self, request: Request<Bytes>, timeout: Duration) -> Result<Response<Bytes>, NoResponse> {
         let proxy = self.connector.proxies.of(request.uri()).map_err(|why| Cause::ProxySetting.because(why))?;
-        let outcome = tokio::time::timeout(timeout, self.exchange(request, proxy)).await;
+        let pooled = self.pool.checkout(SystemTime::now());
+        let outcome = tokio::time::timeout(timeout, self.exchange(&pooled.client, request, proxy)).await;
         let outcome = outcome.unwrap_or_else(|_| Err(Cause::Lost.because(format!("no response in {timeout:?}"))));
+        if matches!(outcome, Err(NoResponse { cause: Cause::Lost, .. })) {
+            self.pool.discard(&pooled);
+        }
         outcome.map_err(|failure| match proxy {
             Some(proxy) => NoResponse {
                 cause: failure.cause,
@@ -106,6 +120,7 @@ impl HttpsClient {
 
     async fn exchange(
         &self,
+        client: &HyperClient,
         mut request: Request<Bytes>,
         proxy: Option<&Proxy>,
     ) -> Result<Response<Bytes>, NoResponse> {
@@ -115,7 +130,7 @@ impl HttpsClient {
         if let Some(credentials) = forwarder.and_then(|proxy| proxy.address.basic_auth()) {
             request.headers_mut().insert(PROXY_AUTHORIZATION, credentials.clone());
         }
-        let response = self.pool.request(request.map(Full::new)).await.map_err(|error| diagnosed(&error))?;
+        let response = client.request(request.map(Full::new)).await.map_err(|error| diagnosed(&error))?;
         let (mut head, body) = response.into_parts();
         if let Some(proxy) = forwarder {
             if head.status == StatusCode::PROXY_AUTHENTICATION_REQUIRED {

@@ -19,7 +19,8 @@ pub(crate) async fn connect(
     endpoint: Option<String>,
     region: Option<String>,
 ) -> Result<(DynamoDb, SdkConfig), String> {
-    let http_client = CaCertificates::from_environment(|name| std::env::var(name).ok())?.client();
+    let certificates = CaCertificates::from_environment(|name| std::env::var(name).ok())?;
+    let http_client = certificates.client();
     let load = |region: Option<String>| {
         let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(http_client.clone());
         if let Some(region) = region {
@@ -39,8 +40,14 @@ pub(crate) async fn connect(
     }
     let region = config.region().map(ToString::to_string);
     let endpoint = AwsEndpoint::from_sdk("dynamodb", &config).unless(endpoint);
-    let connection =
-        Connection { table: table.to_owned(), endpoint, region, credentials, http_client: Some(http_client) };
+    let connection = Connection {
+        table: table.to_owned(),
+        endpoint,
+        region,
+        credentials,
+        pool: certificates.pool(),
+        http_client: None,
+    };
     Ok((DynamoDb::connect(connection, &Runtime::system()), config))
 }
 

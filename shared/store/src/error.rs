@@ -15,6 +15,8 @@ pub enum StoreError {
         table: String,
         /// Whether a change was sent, and may have taken effect.
         is_outcome_unknown: bool,
+        /// Why the last attempt failed, for the log. `None` during an outage, whose cause is logged once.
+        cause: Option<String>,
     },
     /// The table refuses every attempt: it is missing, or access is denied.
     Refused(RefusalCause, String),
@@ -35,6 +37,10 @@ pub enum RefusalCause {
     MissingTable,
     /// The credentials lack a permission.
     Denied,
+    /// The credentials have expired. A process that serves requests treats that as an outage.
+    ExpiredCredentials,
+    /// The database of a folder is corrupt. The text is for the client.
+    Damaged,
     /// The certificate of the endpoint is not accepted.
     Certificate,
     /// A new id could be one that was given out before. The text is for the client.
@@ -55,8 +61,11 @@ impl fmt::Display for StoreError {
         match self {
             Self::Exhausted(detail) => write!(f, "gave up on the table: {detail}"),
             Self::OutcomeUnknown(detail) => write!(f, "gave up on a commit whose outcome is unknown: {detail}"),
-            Self::Refused(RefusalCause::UnsafeIds, why) => f.write_str(why),
+            Self::Refused(RefusalCause::UnsafeIds | RefusalCause::Damaged, why) => f.write_str(why),
             Self::Refused(_, detail) => write!(f, "the table refused: {detail}"),
+            Self::Unavailable { table, cause: Some(cause), .. } => {
+                write!(f, "the table {table} is unavailable: {cause}")
+            }
             Self::Unavailable { table, .. } => write!(f, "the table {table} is unavailable"),
             Self::Broken(detail) => write!(f, "unexpected state of the table: {detail}"),
             Self::Locked(detail) => write!(f, "no key for a sensitive value: {detail}"),

@@ -114,6 +114,8 @@ impl Webhook {
         if sends && !self.lease.take(store, &mut progress).await? {
             return Ok(Next::Again);
         }
+        // The connection of the last step may have died since, which would count as a failure of the receiver.
+        self.client.reconnect();
         match unread {
             Some(Unread::Changes(changes)) => self.send_changes(store, &changes, &mut notes).await?,
             Some(Unread::Gap(cursor)) => {

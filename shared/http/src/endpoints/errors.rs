@@ -170,9 +170,8 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
             let message = if is_unknown { format!("{message}; it may have taken effect") } else { message };
             Refusal::logged(code, message, &detail)
         }
-        // The log has one line for the whole outage.
-        StoreError::Unavailable { is_outcome_unknown, .. } => {
-            let failed = format!("{}: {detail}", doing());
+        StoreError::Unavailable { table, is_outcome_unknown, cause } => {
+            let failed = format!("{}: the table {table} is unavailable", doing());
             let message = match route.map(|route| route.about.id) {
                 _ if !is_outcome_unknown => format!("{failed}; try again"),
                 Some("deleteVersion") => {
@@ -180,11 +179,13 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
                 }
                 _ => format!("{failed}; it may have taken effect, and is safe to repeat"),
             };
-            Refusal::new(ErrorCode::Unavailable, message)
+            Refusal { detail: cause.clone(), ..Refusal::new(ErrorCode::Unavailable, message) }
         }
         StoreError::Broken(_) => Refusal::internal(&detail),
         // The client gets the reason as well: the operator has to act, and the reason names the fault.
-        StoreError::Locked(why) | StoreError::Disk(why) | StoreError::Refused(RefusalCause::UnsafeIds, why) => {
+        StoreError::Locked(why)
+        | StoreError::Disk(why)
+        | StoreError::Refused(RefusalCause::UnsafeIds | RefusalCause::Damaged, why) => {
             Refusal::logged(ErrorCode::Store, format!("{}: {why}", doing()), &detail)
         }
         StoreError::Refused(..) => Refusal::logged(ErrorCode::Store, doing(), &detail),

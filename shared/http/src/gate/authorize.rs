@@ -67,11 +67,12 @@ impl Gate {
         F: Future<Output = Result<Reply, Failure>>,
     {
         let now = registry.store().runtime().clock.now();
-        let refusal =
-            match async { self.judge(&self.options.proof(parts, now).await?, parts, registry, &answer).await }.await {
-                Ok(judged) => return self.finish(judged, None, parts, registry.store()),
-                Err(refusal) => refusal,
-            };
+        let judged = async { self.judge(&self.options.proof(parts, now).await?, parts, registry, &answer).await }.await;
+        self.keep_policy_current(registry.store()).await;
+        let refusal = match judged {
+            Ok(judged) => return self.finish(judged, None, parts, registry.store()),
+            Err(refusal) => refusal,
+        };
         if let Some(why) = refusal.about_credentials()
             && self.options.only_reports()
         {
@@ -80,6 +81,17 @@ impl Gate {
             return self.finish(judged, Some(why), parts, registry.store());
         }
         Err(self.turn_away(refusal, parts, registry.store()))
+    }
+
+    /// Reads a policy that the request has written or noticed. Without it, no caller could be judged if an outage began now.
+    async fn keep_policy_current(&self, store: &Store) {
+        if !store.has_outage_watch() || !self.callers.is_policy_outdated() || store.is_down() {
+            return;
+        }
+        let store = store.for_request(&Deadline::new(TimeLimit::Within(SECOND)));
+        if let Err(failure) = Box::pin(self.callers.reload_policy(&self.options, &store)).await {
+            tracing::debug!(?failure, "the changed policy is left for the next request to read");
+        }
     }
 
     /// Lets a known key through without a read, if `accepts` does. That gets the items that it has to confirm. `None` leaves the
@@ -106,10 +118,11 @@ impl Gate {
             Ok(())
         };
         if self.options.only_reports() {
-            Ok(())
-        } else {
-            check.await.map_err(|refusal| self.turn_away(refusal, parts, store))
+            return Ok(());
         }
+        let checked = check.await;
+        self.keep_policy_current(store).await;
+        checked.map_err(|refusal| self.turn_away(refusal, parts, store))
     }
 
     /// Checks a key for a new session, also with `report-only`. `secret` may be the whole key.
@@ -127,7 +140,9 @@ impl Gate {
             let secret = key.check(stored.as_ref(), store.runtime().now_millis())?;
             Ok(ShownKey { id: key.id.0, salt: u128::from_be_bytes(secret.salt) })
         };
-        check.await.map_err(|refusal| self.turn_away(refusal, parts, store))
+        let checked = check.await;
+        self.keep_policy_current(store).await;
+        checked.map_err(|refusal| self.turn_away(refusal, parts, store))
     }
 
     async fn judge<F>(

@@ -7,7 +7,7 @@ use crate::protocol::cursor::Sealing;
 use crate::protocol::failure::Failure;
 use registrar_access::{AuthMethod, EffectivePermissions, Principal};
 use registrar_store::{AccessItems, ByteCache, Epoch, KeyId, KeyItem, PolicyItem, ProtocolStep, Store};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// For some thousand keys.
 const CACHE_BYTES: usize = 8 << 20;
@@ -22,11 +22,34 @@ pub(crate) struct Caller {
     read_at: u64,
 }
 
+impl Caller {
+    /// The caller for a proof, unless the proof is wrong or the process has seen the key or the policy change.
+    fn accept(self, proof: &Proof, options: &GateOptions, now: u64) -> Option<Self> {
+        if self.items.is_outdated() {
+            return None;
+        }
+        match proof {
+            Proof::Key(_) | Proof::ShownKey(_) => proof.check_key(self.items.key.as_ref(), now).ok().map(|()| self),
+            Proof::Principal(principal) => {
+                Some(Self { permissions: Arc::new(self.policy.permissions(principal.clone(), options)), ..self })
+            }
+        }
+    }
+}
+
 /// What the process has read last.
 pub(super) struct Callers {
     /// By key. The entry without a key is for all other principals, each of which replaces its permissions.
     known: ByteCache<Option<KeyId>, Caller>,
     policy: Mutex<Option<Arc<CompiledPolicy>>>,
+    newest_policy: Mutex<Option<NewestPolicy>>,
+}
+
+/// The policy by which all callers are judged during an outage, and the read that tells whether it has changed since.
+#[derive(Clone)]
+struct NewestPolicy {
+    policy: Arc<CompiledPolicy>,
+    items: Arc<AccessItems>,
 }
 
 impl Proof {
@@ -49,7 +72,7 @@ impl Proof {
 
 impl Callers {
     pub(super) fn new() -> Self {
-        Self { known: ByteCache::new(CACHE_BYTES), policy: Mutex::default() }
+        Self { known: ByteCache::new(CACHE_BYTES), policy: Mutex::default(), newest_policy: Mutex::default() }
     }
 
     /// Notes the policy and the keys that the table has at the start. Returns whether it has a policy.
@@ -65,7 +88,32 @@ impl Callers {
         Ok(stored.epoch.number > 0)
     }
 
+    fn newest_policy(&self) -> MutexGuard<'_, Option<NewestPolicy>> {
+        self.newest_policy.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn keep_policy(&self, read: NewestPolicy) {
+        let mut newest = self.newest_policy();
+        // Reads may end in any order.
+        if !read.items.is_policy_outdated() {
+            *newest = Some(read);
+        }
+    }
+
+    /// Whether the process knows of a policy that it has not read, as after its own edit.
+    pub(super) fn is_policy_outdated(&self) -> bool {
+        self.newest_policy().as_ref().is_some_and(|newest| newest.items.is_policy_outdated())
+    }
+
+    pub(super) async fn reload_policy(&self, options: &GateOptions, store: &Store) -> Result<(), Failure> {
+        let items = Arc::new(store.access_items(None).await?);
+        let policy = self.policy(&items.epoch, options, store).await?;
+        self.keep_policy(NewestPolicy { policy, items });
+        Ok(())
+    }
+
     fn keep(&self, caller: Caller) {
+        self.keep_policy(NewestPolicy { policy: Arc::clone(&caller.policy), items: Arc::clone(&caller.items) });
         let key = caller.items.key.as_ref();
         let bytes = 2_048 + 4 * key.map_or(0, KeyItem::stored_size);
         self.known.insert(key.map(|key| key.id), caller, bytes);
@@ -73,20 +121,23 @@ impl Callers {
 
     /// The caller by an earlier read, if that accepts the proof. Without `cache_seconds` it has to be confirmed.
     pub(super) fn remembered(&self, proof: &Proof, options: &GateOptions, now: u64) -> Option<Caller> {
-        let is_recent =
-            |known: &Caller| now.checked_sub(known.read_at).is_some_and(|age| age < options.cache_seconds * 1_000);
-        self.last_known(proof, options, now).filter(|known| options.cache_seconds == 0 || is_recent(known))
+        let known = self.known.get(&proof.key_id())?;
+        let is_recent = now.checked_sub(known.read_at).is_some_and(|age| age < options.cache_seconds * 1_000);
+        if options.cache_seconds == 0 || is_recent { known.accept(proof, options, now) } else { None }
     }
 
-    /// The same, however long ago the read was.
+    /// The caller for an outage: its key as it was last read, however long ago, under the newest policy that the process has.
     pub(super) fn last_known(&self, proof: &Proof, options: &GateOptions, now: u64) -> Option<Caller> {
-        let known = self.known.get(&proof.key_id()).filter(|known| !known.items.is_outdated())?;
-        match proof {
-            Proof::Key(_) | Proof::ShownKey(_) => proof.check_key(known.items.key.as_ref(), now).ok().map(|()| known),
-            Proof::Principal(principal) => {
-                Some(Caller { permissions: Arc::new(known.policy.permissions(principal.clone(), options)), ..known })
+        let mut known = self.known.get(&proof.key_id())?;
+        if known.items.is_policy_outdated() {
+            let newest = self.newest_policy().clone()?;
+            if let Some(key) = &known.items.key {
+                known.permissions = Arc::new(newest.policy.permissions(principal_of(key).ok()?, options));
             }
+            known.items = Arc::new(known.items.with_policy_of(&newest.items));
+            known.policy = newest.policy;
         }
+        known.accept(proof, options, now)
     }
 
     /// The caller by a read that begins now.

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 const BYTES: usize = 2 << 20;
 
 /// A bucket of tokens for each name.
-pub(super) struct Rate {
+pub(crate) struct Rate {
     per_second: u64,
     burst: u64,
     buckets: ByteCache<String, Arc<Mutex<Bucket>>>,
@@ -23,12 +23,12 @@ struct Bucket {
 }
 
 impl Rate {
-    pub(super) fn new(per_second: u32, burst: u32) -> Self {
+    pub(crate) fn new(per_second: u32, burst: u32) -> Self {
         Self { per_second: per_second.into(), burst: burst.into(), buckets: ByteCache::new(BYTES) }
     }
 
     /// Takes a token, and returns how often there was none since the last. `None` if there is none now.
-    pub(super) fn take(&self, name: &str, now: u64) -> Option<u64> {
+    pub(crate) fn take(&self, name: &str, now: u64) -> Option<u64> {
         let bucket = self.buckets.get(name).unwrap_or_else(|| {
             let bucket = Arc::default();
             self.buckets.insert(name.to_owned(), Arc::clone(&bucket), name.len() + size_of::<Bucket>());

@@ -16,5 +16,6 @@ pub(crate) use authorize::Gate;
 pub use authorize::{DAY_MILLIS, KEY_USE};
 pub(crate) use callers::{Caller, principal_of, scan_sealing, sealing};
 pub use credentials::Peer;
+pub(crate) use limits::Rate;
 pub use options::{AccessMode, GateOptions};
 pub use visitor::{NamedPerson, ShownKey, Visitor};

@@ -55,6 +55,7 @@ pub(crate) struct Shared {
     /// `None` if no answers are kept.
     pub(crate) response_cache: Option<ResponseCache>,
     pub(crate) readiness: Readiness,
+    pub(crate) failure_log: super::failure_log::FailureLog,
     /// `None` unless usage is recorded.
     pub(crate) fetches: Option<FetchNotes>,
     pub(crate) refusals: crate::refusal_log::RefusalLog,

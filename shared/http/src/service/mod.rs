@@ -2,6 +2,7 @@
 
 mod body;
 pub(crate) mod call;
+mod failure_log;
 mod for_web_ui;
 mod last_good;
 pub(crate) mod options;
@@ -94,6 +95,7 @@ impl HttpService {
                 gate,
                 response_cache,
                 readiness: Readiness::default(),
+                failure_log: failure_log::FailureLog::new(),
                 refusals: crate::refusal_log::RefusalLog::default(),
                 fetches,
             }),
@@ -409,7 +411,8 @@ impl HttpService {
     }
 
     fn refusal(&self, failure: Failure, route: Option<&Route>) -> Refusal {
-        (self.shared.endpoints.refusal)(failure, route, self.shared.options.legacy_conflict_code)
+        let refusal = (self.shared.endpoints.refusal)(failure, route, self.shared.options.legacy_conflict_code);
+        self.shared.failure_log.limit(refusal, self.shared.registry.store().runtime().now_millis())
     }
 
     pub(crate) fn refuse(&self, parts: &Parts, failure: Failure, route: Option<&Route>) -> Reply {

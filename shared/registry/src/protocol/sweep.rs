@@ -35,8 +35,8 @@ impl Registry {
     /// and the next writer of the subject finishes the sweep.
     pub(crate) async fn sweep_after_commit(&self, subject: &Subject) -> Result<(), RegistryError> {
         self.sweep(subject).await.map_err(|error| match error {
-            RegistryError::Store(StoreError::Unavailable { table, .. }) => {
-                StoreError::Unavailable { table, is_outcome_unknown: true }.into()
+            RegistryError::Store(StoreError::Unavailable { table, cause, .. }) => {
+                StoreError::Unavailable { table, is_outcome_unknown: true, cause }.into()
             }
             RegistryError::Store(StoreError::Exhausted(why)) => StoreError::OutcomeUnknown(why).into(),
             error => error,

@@ -22,12 +22,14 @@ pub struct AccessItems {
     /// The key, if one was asked for and exists.
     pub key: Option<KeyItem>,
     id: Option<KeyId>,
-    /// Equal for all copies.
+    /// The item of the epoch, and then the item of the key. They are equal for all copies.
     found: Vec<Found>,
     /// When they were last known to be current.
     pub(crate) read: ReadAt,
-    /// `None` if the table has no outage watch.
-    basis: Option<Arc<Basis>>,
+    /// The read that found the key. `None` if the table has no outage watch.
+    key_basis: Option<Arc<Basis>>,
+    /// The read that found the epoch, which may be a later one.
+    policy_basis: Option<Arc<Basis>>,
     /// Whether a request has read them. Those of the start of the process are only a guess until then.
     is_confirmed: AtomicBool,
 }
@@ -35,7 +37,27 @@ pub struct AccessItems {
 impl AccessItems {
     /// Whether the process has seen the key or the policy change since they were read.
     pub fn is_outdated(&self) -> bool {
-        self.basis.as_ref().is_some_and(|basis| !basis.is_unchanged())
+        self.is_policy_outdated() || self.key_basis.as_ref().is_some_and(|basis| !basis.is_unchanged_except_policy())
+    }
+
+    /// Whether the process has seen the policy change since they were read.
+    pub fn is_policy_outdated(&self) -> bool {
+        self.policy_basis.as_ref().is_some_and(|basis| !basis.has_same_policy())
+    }
+
+    /// The same key, with the epoch of the policy that a later read has found.
+    #[must_use]
+    pub fn with_policy_of(&self, later: &Self) -> Self {
+        Self {
+            epoch: later.epoch,
+            key: self.key.clone(),
+            id: self.id,
+            found: later.found.iter().take(1).chain(self.found.iter().skip(1)).cloned().collect(),
+            read: ReadAt::new(Moment::default()),
+            key_basis: self.key_basis.clone(),
+            policy_basis: later.policy_basis.clone(),
+            is_confirmed: AtomicBool::new(self.is_confirmed()),
+        }
     }
 
     /// Whether a request of their caller has found them in the table.
@@ -52,7 +74,16 @@ impl AccessItems {
         let mut items = found.iter().cloned().map(Found::into_item);
         let epoch = Epoch::decode(items.next().flatten().as_ref())?;
         let key = items.next().flatten().as_ref().map(KeyItem::decode).transpose()?;
-        Ok(Self { epoch, key, id, found, read: ReadAt::new(moment), basis, is_confirmed: AtomicBool::new(false) })
+        Ok(Self {
+            epoch,
+            key,
+            id,
+            found,
+            read: ReadAt::new(moment),
+            key_basis: basis.clone(),
+            policy_basis: basis,
+            is_confirmed: AtomicBool::new(false),
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::{Concurrency, lock};
 use crate::table::{Consistency, Fault, Found, Table};
-use crate::{COPIES, Key, Runtime, Scope, StoreError};
+use crate::{COPIES, Key, RefusalCause, Runtime, Scope, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, Shared, select, select_all};
@@ -17,6 +17,8 @@ const SUSPICIOUS_FAILURES: u32 = 3;
 pub(super) const MOST_FAILURES: u32 = 10;
 /// Many calls can fail together on one hot partition, so their number alone decides nothing.
 const FEWEST_PROBES: u32 = 4;
+/// The probes from this step on use new connections. Most diagnoses end earlier, and keep the pool.
+const RECONNECT_STEP: u32 = 2;
 const STEPS: u32 = MOST_FAILURES - SUSPICIOUS_FAILURES;
 /// The time between the probes of a diagnosis. Together with the silence before them, the usual steps stay under 3 seconds.
 const STEP: Duration = Duration::from_millis(242);
@@ -24,6 +26,8 @@ const STEP: Duration = Duration::from_millis(242);
 const OVERLOAD_STEPS: u32 = 25;
 /// For how long a table counts as overloaded after it has throttled a call and answered the next.
 const OVERLOAD_MEMORY: Duration = Duration::from_secs(10);
+/// For how long the cause of a failure explains later errors. An attempt times out after 5 seconds.
+const CAUSE_MEMORY: Duration = Duration::from_secs(6);
 /// A table that needs longer for a read would be found down again.
 const BACKGROUND_PATIENCE: Duration = Duration::from_millis(2_500);
 /// A request probes if nothing else has for this long. That is so in a function, which is frozen between requests.
@@ -46,9 +50,10 @@ pub(super) struct Health {
 struct State {
     /// How many calls the table has answered.
     answers: u64,
-    /// The failures since the last answer, and why the last one failed.
+    /// The failures since the last answer.
     failures: u32,
-    cause: Option<String>,
+    /// When a call last failed, in milliseconds, and why.
+    last_failure: Option<(u64, String)>,
     /// How many of these failures were throttling.
     throttled: u32,
     /// When an answer last followed throttling that was no outage, in milliseconds.
@@ -69,6 +74,13 @@ struct Outage {
     confirmed: u64,
 }
 
+#[derive(PartialEq, Eq)]
+enum ProbeRound {
+    Finished,
+    /// The process was frozen or paused, so its earlier failures say nothing about the table now.
+    Interrupted,
+}
+
 impl Health {
     pub(super) fn new(name: &str, concurrency: Concurrency, table: Arc<dyn Table>, runtime: Runtime) -> Self {
         Self { name: name.to_owned(), concurrency, table, runtime, state: Mutex::default() }
@@ -82,24 +94,36 @@ impl Health {
         lock(&self.state).outage.map(|outage| self.age_of(outage.since))
     }
 
-    pub(super) fn error(&self, is_outcome_unknown: bool) -> StoreError {
+    pub(super) fn error(&self, is_outcome_unknown: bool, cause: &str) -> StoreError {
         Metric::TableUnavailable.count(&[]);
-        StoreError::Unavailable { table: self.name.clone(), is_outcome_unknown }
+        let cause = self.down_for().is_none().then(|| cause.to_owned());
+        StoreError::Unavailable { table: self.name.clone(), is_outcome_unknown, cause }
     }
 
-    /// Notes the end of a call, and returns whether the table has answered. A conflict or a refusal is an answer.
+    pub(super) fn recent_failure(&self) -> Option<String> {
+        let (at, cause) = lock(&self.state).last_failure.clone()?;
+        (self.age_of(at) < CAUSE_MEMORY).then_some(cause)
+    }
+
+    /// Notes the end of a call, and returns whether the table has answered. A conflict or denied access is an answer.
     pub(super) fn note(&self, fault: Option<&Fault>) -> bool {
         let mut state = lock(&self.state);
-        if let Some(Fault::Busy(why) | Fault::Lost(why)) = fault {
+        if let Some(
+            Fault::Busy(why)
+            | Fault::Lost(why)
+            | Fault::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)),
+        ) = fault
+        {
             state.failures = state.failures.saturating_add(1);
             state.throttled = state.throttled.saturating_add(matches!(fault, Some(Fault::Busy(_))).into());
-            state.cause = Some(why.clone());
+            state.last_failure = Some((self.runtime.now_millis(), why.clone()));
             return false;
         }
         let answers = state.answers + 1;
         let shows_overload = state.throttled > 0 && state.outage.is_none();
         let overloaded = if shows_overload { Some(self.runtime.now_millis()) } else { state.overloaded };
-        let before = std::mem::replace(&mut *state, State { answers, overloaded, ..State::default() });
+        let last_failure = state.last_failure.take();
+        let before = std::mem::replace(&mut *state, State { answers, last_failure, overloaded, ..State::default() });
         drop(state);
         if let Some(outage) = before.outage {
             tracing::warn!(
@@ -139,6 +163,22 @@ impl Health {
     }
 
     async fn run_diagnosis(self: Arc<Self>, answers: u64) {
+        while self.probe_in_steps(answers).await == ProbeRound::Interrupted {}
+        let cause = self.recent_failure().unwrap_or_else(|| "no response".to_owned());
+        let now = self.runtime.now_millis();
+        let mut state = lock(&self.state);
+        if state.answers == answers {
+            state.diagnosis = None;
+            state.outage = Some(Outage { since: now, probed: now, confirmed: now });
+            tracing::error!(
+                table = self.name,
+                cause,
+                "an outage of the table has begun; requests that need it get 503"
+            );
+        }
+    }
+
+    async fn probe_in_steps(&self, answers: u64) -> ProbeRound {
         let first_copy = self.any_copy();
         let mut probes = Vec::new();
         for (step, copy) in (0..OVERLOAD_STEPS).zip(first_copy..) {
@@ -146,26 +186,22 @@ impl Health {
             if step >= STEPS && !is_patient {
                 break;
             }
+            if step == RECONNECT_STEP {
+                self.table.reconnect();
+            }
             if is_patient || step < FEWEST_PROBES || lock(&self.state).failures < MOST_FAILURES {
                 probes.push(self.answer_to_probe(copy % COPIES).boxed());
             }
+            let began = self.runtime.now_millis();
             select(select_all(&mut probes), pin!(self.runtime.sleep.sleep(STEP))).await;
             if self.answers() != answers {
-                return;
+                break;
+            }
+            if self.age_of(began) > STEP + PROBE_PAUSE {
+                return ProbeRound::Interrupted;
             }
         }
-        let now = self.runtime.now_millis();
-        let mut state = lock(&self.state);
-        if state.answers == answers {
-            state.diagnosis = None;
-            state.outage = Some(Outage { since: now, probed: now, confirmed: now });
-            let cause = state.cause.as_deref().unwrap_or("no response");
-            tracing::error!(
-                table = self.name,
-                cause,
-                "an outage of the table has begun; requests that need it get 503"
-            );
-        }
+        ProbeRound::Finished
     }
 
     /// Whether the table keeps throttling the probes, and may well be answering other processes.
@@ -175,42 +211,55 @@ impl Health {
         state.throttled > probes && (was_overloaded || self.concurrency == Concurrency::OneRequest)
     }
 
-    pub(super) async fn probe_in_background(&self) {
+    pub(super) async fn probe_in_background(self: &Arc<Self>) {
         // The requests that began a diagnosis may all have left.
         let diagnosis = lock(&self.state).diagnosis.clone();
         if let Some(diagnosis) = diagnosis {
-            diagnosis.await;
-        } else if self.claim_probe(Duration::ZERO).is_some() {
-            self.probe_within(BACKGROUND_PATIENCE).await;
+            return diagnosis.await;
         }
+        // After a pause of the process, this starts the probe that requests wait for. Otherwise it returns at once.
+        self.probe_for_request().await;
+        let now = self.runtime.now_millis();
+        match &mut lock(&self.state).outage {
+            Some(outage) => outage.probed = now,
+            None => return,
+        }
+        self.probe_within(BACKGROUND_PATIENCE).await;
     }
 
     /// The calls of a request share its probe. Otherwise the second would fail the request, and cancel the probe of the first.
     async fn probe_for_request(self: &Arc<Self>) {
-        if let Some(outage) = self.claim_probe(PROBE_PAUSE) {
-            let patience =
-                if self.age_of(outage.confirmed) < VERDICT_LIFETIME { BRIEF_PATIENCE } else { FULL_PATIENCE };
-            let health = Arc::clone(self);
-            lock(&self.state).probe = Some(async move { health.probe_within(patience).await }.boxed().shared());
-        }
-        let probe = lock(&self.state).probe.clone();
-        if let Some(probe) = probe {
+        if let Some(probe) = self.shared_probe() {
             probe.await;
         }
     }
 
-    fn claim_probe(&self, pause: Duration) -> Option<Outage> {
+    /// Returns the last shared probe, or a new one if that is due. One lock covers both, so that no request slips past a new probe.
+    fn shared_probe(self: &Arc<Self>) -> Option<Shared<BoxFuture<'static, ()>>> {
         let mut state = lock(&self.state);
-        let outage = state.outage.as_mut().filter(|outage| self.age_of(outage.probed) >= pause)?;
-        outage.probed = self.runtime.now_millis();
-        Some(*outage)
+        let outage = state.outage.as_mut()?;
+        if self.age_of(outage.probed) >= PROBE_PAUSE {
+            outage.probed = self.runtime.now_millis();
+            let is_verdict_old = self.age_of(outage.confirmed) >= VERDICT_LIFETIME;
+            let patience = if is_verdict_old { FULL_PATIENCE } else { BRIEF_PATIENCE };
+            let health = Arc::clone(self);
+            state.probe = Some(async move { health.probe_within(patience).await }.boxed().shared());
+        }
+        state.probe.clone()
     }
 
+    /// Probes on a new connection, because a dead one would prolong the outage.
     async fn probe_within(&self, patience: Duration) {
+        self.table.reconnect();
+        let began = self.runtime.now_millis();
         let probe = pin!(self.probe(self.any_copy()).map(|_| true));
         let timer = pin!(self.runtime.sleep.sleep(patience).map(|()| patience >= FULL_PATIENCE));
         let (is_conclusive, _) = select(probe, timer).await.factor_first();
-        if is_conclusive && let Some(outage) = &mut lock(&self.state).outage {
+        let was_paused = self.age_of(began) > patience + STEP;
+        if is_conclusive
+            && !was_paused
+            && let Some(outage) = &mut lock(&self.state).outage
+        {
             outage.confirmed = self.runtime.now_millis();
         }
     }

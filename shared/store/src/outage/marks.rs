@@ -5,6 +5,7 @@
 
 use super::lock;
 use crate::Head;
+use crate::access::key::POLICY_PK;
 use registrar_model::Version;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, Weak};
@@ -156,6 +157,14 @@ struct Held {
     has_versions: bool,
 }
 
+impl Held {
+    fn has_no_change_of(&self, degree: Degree) -> bool {
+        let at = if self.has_versions { degree } else { Degree::Settings } as usize;
+        let mark = lock(&self.mark);
+        mark.events[at] == self.events[at] && self.revision.is_none_or(|revision| mark.changed_at[at] <= revision)
+    }
+}
+
 impl Basis {
     pub(crate) fn of_caller() -> Self {
         Self { is_of_caller: true, ..Self::default() }
@@ -171,17 +180,23 @@ impl Basis {
         self.has_no_change_of(Degree::Whole)
     }
 
+    /// Whether the process has seen no change of the policy.
+    pub(crate) fn has_same_policy(&self) -> bool {
+        lock(&self.held).get(POLICY_PK).is_none_or(|held| held.has_no_change_of(Degree::Whole))
+    }
+
+    /// Whether the process has seen no change of anything but the policy.
+    pub(crate) fn is_unchanged_except_policy(&self) -> bool {
+        lock(&self.held).iter().all(|(name, held)| &**name == POLICY_PK || held.has_no_change_of(Degree::Latest))
+    }
+
     /// About the bytes that it has on the heap.
     pub fn memory(&self) -> usize {
         lock(&self.held).keys().map(|name| MARK_BYTES + 2 * name.len()).sum::<usize>() + 2 * MARK_BYTES
     }
 
     fn has_no_change_of(&self, degree: Degree) -> bool {
-        lock(&self.held).values().all(|held| {
-            let at = if held.has_versions { degree } else { Degree::Settings } as usize;
-            let mark = lock(&held.mark);
-            mark.events[at] == held.events[at] && held.revision.is_none_or(|revision| mark.changed_at[at] <= revision)
-        })
+        lock(&self.held).values().all(|held| held.has_no_change_of(degree))
     }
 
     pub(super) fn hold(&self, marks: &Marks, name: &str) {

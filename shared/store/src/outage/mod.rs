@@ -10,7 +10,7 @@ mod watched_call;
 
 pub use marks::Basis;
 
-use crate::Store;
+use crate::{Store, StoreError};
 use health::Health;
 use marks::Marks;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -61,6 +61,15 @@ impl Store {
     pub(crate) fn note_partial_answer(&self) {
         if let Some(watch) = &self.shared.outage_watch {
             watch.health.note(None);
+        }
+    }
+
+    /// A request that runs out of time while it waits for a shared call has not seen why that call keeps failing.
+    pub(crate) fn add_recent_failure(&self, error: StoreError) -> StoreError {
+        let cause = self.shared.outage_watch.as_ref().and_then(|watch| watch.health.recent_failure());
+        match (error, cause) {
+            (StoreError::Exhausted(why), Some(cause)) => StoreError::Exhausted(format!("{why}; last failure: {cause}")),
+            (error, _) => error,
         }
     }
 

@@ -3,7 +3,7 @@
 use super::OutageWatch;
 use super::health::MOST_FAILURES;
 use crate::table::Fault;
-use crate::{Runtime, StoreError};
+use crate::{RefusalCause, Runtime, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
 use futures_util::future::{Either, select};
 use std::pin::{Pin, pin};
@@ -37,16 +37,16 @@ impl OutageWatch {
             runtime.sleep.sleep(TICK).await;
         }
         match select(call, pin!(self.silence(runtime))).await {
-            Either::Left((ended, _)) => {
-                self.health.note(ended.0.as_ref().err());
-                Ok(ended)
+            Either::Left(((result, state), _)) => {
+                self.health.note(result.as_ref().err());
+                Ok((result.map_err(retry_expired_credentials), state))
             }
             Either::Right(_) => Err(GivenUp { was_sent: true }),
         }
     }
 
-    pub(crate) fn error(&self, is_outcome_unknown: bool) -> StoreError {
-        self.health.error(is_outcome_unknown)
+    pub(crate) fn error(&self, is_outcome_unknown: bool, cause: &str) -> StoreError {
+        self.health.error(is_outcome_unknown, cause)
     }
 
     /// Ends once the table is down. It counts ticks and not time, so that a process that was stalled blames nothing on the table.
@@ -61,5 +61,13 @@ impl OutageWatch {
                 silent = 0;
             }
         }
+    }
+}
+
+/// The call is repeated until the credentials are renewed or the table counts as down.
+fn retry_expired_credentials(fault: Fault) -> Fault {
+    match fault {
+        Fault::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)) => Fault::Busy(why),
+        other => other,
     }
 }

@@ -12,7 +12,7 @@ use std::time::{Duration, SystemTime};
 
 /// The clock may stand still in tests and jump on real machines, so the attempts are bounded as well.
 const MAX_ATTEMPTS: u32 = 1_000;
-const NO_RESPONSE: &str = "no response from the table";
+pub(crate) const NO_RESPONSE: &str = "no response from the table";
 const FIRST_WAIT: Duration = Duration::from_millis(4);
 const LONGEST_WAIT: Duration = Duration::from_millis(250);
 
@@ -135,8 +135,8 @@ impl From<NoResponse> for StoreError {
     /// Forgets whether an attempt may have taken effect, for calls that are harmless if they took effect unnoticed.
     fn from(error: NoResponse) -> Self {
         match error {
-            NoResponse::Unavailable(Self::Unavailable { table, .. }) => {
-                Self::Unavailable { table, is_outcome_unknown: false }
+            NoResponse::Unavailable(Self::Unavailable { table, cause, .. }) => {
+                Self::Unavailable { table, is_outcome_unknown: false, cause }
             }
             NoResponse::Failed(error) | NoResponse::Unavailable(error) => error,
             NoResponse::Exhausted(why) | NoResponse::Unknown(why) => Self::Exhausted(why),
@@ -172,19 +172,21 @@ impl Store {
         let left = self.deadline.left(budget.started);
         budget.check("no time is left", left).map_err(|Spent(why)| NoResponse::Exhausted(why))?;
         let mut lost = self.deadline.losses();
+        let mut last_failure: Option<String> = None;
         loop {
+            let cause = last_failure.as_deref().unwrap_or(NO_RESPONSE);
             let attempt = pin!(call(state));
             let (outcome, left) = match &self.shared.outage_watch {
                 None => budget.cut_off(NO_RESPONSE, attempt).await.map_err(|Spent(why)| NoResponse::Unknown(why))?,
                 Some(watch) => {
                     let mut watched =
                         Box::pin(watch.attempt(self.runtime(), budget.attempts > 0, lost.counted(), attempt));
-                    match budget.cut_off(NO_RESPONSE, watched.as_mut()).await {
+                    match budget.cut_off(cause, watched.as_mut()).await {
                         Ok(Ok(ended)) => ended,
                         Ok(Err(given_up)) => {
-                            return Err(NoResponse::Unavailable(watch.error(lost.any() || given_up.was_sent)));
+                            return Err(NoResponse::Unavailable(watch.error(lost.any() || given_up.was_sent, cause)));
                         }
-                        Err(Spent(_)) if lost.any() => return Err(NoResponse::Unavailable(watch.error(true))),
+                        Err(Spent(_)) if lost.any() => return Err(NoResponse::Unavailable(watch.error(true, cause))),
                         Err(Spent(why)) => return Err(NoResponse::Unknown(why)),
                     }
                 }
@@ -201,6 +203,7 @@ impl Store {
             };
             let spent = |Spent(why)| if lost.any() { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) };
             Box::pin(budget.next_call(&why)).await.map_err(spent)?;
+            last_failure = Some(why);
             state = left;
         }
     }

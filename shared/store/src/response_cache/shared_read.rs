@@ -5,6 +5,7 @@
 use super::dependencies::CacheDependencies;
 use super::observed_epochs::{ObservedEpochs, Shards};
 use super::{CacheRule, CacheValidator, lock};
+use crate::protocol::retry_budget::NO_RESPONSE;
 use crate::subjects::head::REVISION;
 use crate::table::attributes::Attributes;
 use crate::table::{Address, limits};
@@ -52,7 +53,7 @@ impl Store {
         dependencies: &CacheDependencies,
     ) -> Result<Arc<Seen>, StoreError> {
         let read = self.join_read(cache_validator, dependencies);
-        self.retry_budget().within("no response from the table", read).await?
+        self.retry_budget().within(NO_RESPONSE, read).await.map_err(|error| self.add_recent_failure(error))?
     }
 
     fn join_read(&self, cache_validator: &Arc<CacheValidator>, dependencies: &CacheDependencies) -> Shared<Read> {

@@ -18,7 +18,7 @@ pub use observed::{Observed, Observer, Operation};
 pub use range::{Page, Range, Scanned};
 pub use write::{Change, Edit, Outcome, Test, Transaction, Write};
 
-use crate::StoreError;
+use crate::{RefusalCause, StoreError};
 use futures_util::future::BoxFuture;
 use std::fmt;
 use std::sync::Arc;
@@ -41,10 +41,12 @@ pub trait Table: Send + Sync + fmt::Debug {
     /// Puts or updates one item, and returns it as it is afterwards; `None` if a test fails.
     fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>>;
 
-    /// Reads up to `limit` items of the whole table after an address, strongly consistent, in an order of its own. Only an
-    /// upgrade, a verification and the inventory of an export do this.
+    /// Reads up to `limit` items of the whole table after an address, strongly consistent, in an order of its own. Only the
+    /// first start, an upgrade, a verification and the inventory of an export do this.
     fn scan<'a>(&'a self, _after: Option<&'a Address>, _limit: usize) -> Call<'a, Scanned> {
-        Box::pin(async { Err(StoreError::refused("this table cannot be scanned".to_owned()).into()) })
+        Box::pin(async {
+            Err(StoreError::Refused(RefusalCause::Denied, "this table cannot be scanned".to_owned()).into())
+        })
     }
 
     /// A number that is the same twice only if nothing was written in between. `None` during a write, and always if other processes
@@ -52,6 +54,9 @@ pub trait Table: Send + Sync + fmt::Debug {
     fn quiet(&self) -> Option<u64> {
         None
     }
+
+    /// Makes later calls use new connections, if the table is behind a network. It is no call.
+    fn reconnect(&self) {}
 
     /// Begins to make the table, unless it exists. An embedded table exists once it is open.
     fn create(&self) -> Call<'_, ()> {

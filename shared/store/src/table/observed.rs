@@ -76,6 +76,10 @@ impl<O: Observer> Table for Observed<O> {
         self.table.quiet()
     }
 
+    fn reconnect(&self) {
+        self.table.reconnect();
+    }
+
     fn create(&self) -> Call<'_, ()> {
         self.observer.around(Operation::Create, self.table.create())
     }

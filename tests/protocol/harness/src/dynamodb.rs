@@ -51,5 +51,6 @@ fn connection() -> Connection {
         region: Some(format!("test-{}-{number}", process::id())),
         credentials: Some(SharedCredentialsProvider::new(Credentials::new("test", "test", None, None, "test"))),
         http_client: Some(units::counting_units(connector::failing(http_client))),
+        ..Connection::default()
     }
 }

@@ -2,18 +2,22 @@
 
 #![cfg(test)]
 
+mod log;
+mod pool;
 mod promises;
 mod seeded;
 
 use bytes::Bytes;
 use http::{Request, Response};
+use pool::PooledTable;
 use registrar_crowd::paused_runtime;
 use registrar_embedded::Memory;
 use registrar_harness::TestKey;
 use registrar_http::{AccessMode, HttpOptions, HttpService, ResponseCacheOptions, service};
 use registrar_registry::{Registry, Settings};
 use registrar_store::table::{Call, Fault, Observed, Observer, Operation, Table};
-use registrar_store::{Concurrency, Store};
+use registrar_store::{Concurrency, RefusalCause, Store, StoreError};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -22,7 +26,7 @@ const OWNER: TestKey = TestKey::new(1, 1);
 const CLIENT: TestKey = TestKey::new(2, 2);
 const ROUND_TRIP: Duration = Duration::from_millis(5);
 const SECOND: Duration = Duration::from_secs(1);
-const OUTAGES: [Failing; 3] = [Failing::Errors, Failing::Hangs, Failing::Throttles];
+const OUTAGES: [Failing; 4] = [Failing::Errors, Failing::Hangs, Failing::Throttles, Failing::ExpiredCredentials];
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Failing {
@@ -32,6 +36,8 @@ enum Failing {
     Errors,
     Hangs,
     Throttles,
+    ExpiredCredentials,
+    Denied,
     ThrottlesOnly(Operation),
     ThrottlesFirst(usize),
     LosesOnly(Operation),
@@ -62,12 +68,16 @@ impl Observer for Network {
                 // The time limit of the SDK.
                 sleep(5 * SECOND).await;
                 Err(Fault::Lost("timed out".to_owned()))
+            } else if failing == Failing::ExpiredCredentials {
+                Err(StoreError::Refused(RefusalCause::ExpiredCredentials, "expired".to_owned()).into())
+            } else if failing == Failing::Denied {
+                Err(StoreError::Refused(RefusalCause::Denied, "denied".to_owned()).into())
             } else if [Failing::Throttles, Failing::ThrottlesOnly(operation)].contains(&failing)
                 || matches!(failing, Failing::ThrottlesFirst(calls) if number <= calls)
             {
                 Err(Fault::Busy("throttled".to_owned()))
             } else if [Failing::Errors, Failing::LosesOnly(operation)].contains(&failing) {
-                call.await.and(Err(Fault::Lost("500".to_owned())))
+                call.await.and(Err(Fault::Lost("InternalServerError".to_owned())))
             } else {
                 call.await
             }
@@ -85,7 +95,9 @@ fn options() -> HttpOptions {
 
 /// A table with two keys, and a process that meets no faults and caches nothing.
 struct Scene {
-    table: Arc<dyn Table>,
+    table: Arc<PooledTable>,
+    /// Stops the probes of servers.
+    is_paused: Arc<AtomicBool>,
     network: Network,
     other: HttpService,
 }
@@ -100,7 +112,13 @@ impl Scene {
         let other = service(registry, HttpOptions { response_cache: ResponseCacheOptions::default(), ..options() });
         other.prepare().await;
         let network = Network::default();
-        Self { table: Arc::new(Observed { table, observer: network.clone() }), network, other }
+        let table = Arc::new(Observed { table, observer: network.clone() });
+        Self {
+            table: Arc::new(PooledTable { table, dead: Mutex::default() }),
+            is_paused: Arc::default(),
+            network,
+            other,
+        }
     }
 
     /// A process that does nothing between requests.
@@ -109,7 +127,7 @@ impl Scene {
     }
 
     async fn process(&self, options: HttpOptions, concurrency: Concurrency) -> HttpService {
-        let store = Store::new(Arc::clone(&self.table), self.other.registry().store().runtime().clone())
+        let store = Store::new(Arc::<PooledTable>::clone(&self.table), self.other.registry().store().runtime().clone())
             .with_outage_watch("schemas", concurrency);
         store.check_layout(false).await.unwrap();
         let process = service(Registry::new(store, Settings::default()), options);
@@ -121,9 +139,13 @@ impl Scene {
     async fn server(&self, options: HttpOptions) -> HttpService {
         let process = self.process(options, Concurrency::ManyRequests).await;
         let store = process.registry().store().clone();
+        let is_paused = Arc::clone(&self.is_paused);
         tokio::spawn(async move {
             loop {
                 sleep(SECOND).await;
+                if is_paused.load(Ordering::Relaxed) {
+                    continue;
+                }
                 let store = store.clone();
                 tokio::spawn(async move { store.probe_if_failing().await });
             }

@@ -224,3 +224,37 @@ async fn its_own_delete_of_a_version_leaves_the_others() {
         assert_eq!(ask(&process, OWNER, line).await.status(), status, "{line}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn denied_access_is_no_outage_and_is_logged_at_a_limited_rate() {
+    let scene = with_version().await;
+    let process = scene.server(options()).await;
+    must(&process, CLIENT, BY_ID).await;
+    scene.network.set(Failing::Denied);
+    log::take();
+    for _ in 0..50 {
+        assert_eq!(ask(&process, CLIENT, BY_ID).await.status(), 500);
+    }
+    assert_eq!(log::take().matches("denied").count(), 5);
+    sleep(SECOND).await;
+    ask(&process, CLIENT, BY_ID).await;
+    assert!(log::take().contains("45 similar failures"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_function_that_is_frozen_while_it_probes_does_not_trust_those_probes() {
+    for failing in OUTAGES {
+        for millis in (100..3_000).step_by(400) {
+            let scene = with_version().await;
+            let process = scene.function(options()).await;
+            must(&process, CLIENT, BY_ID).await;
+            scene.network.set(failing);
+            drop(tokio::time::timeout(Duration::from_millis(millis), ask(&process, CLIENT, BY_ID)).await);
+            // The first call after the pause fails once more, and so resumes the probing.
+            scene.network.set(Failing::Not);
+            *scene.table.dead.lock().unwrap() = vec![ROUND_TRIP; 20];
+            sleep(60 * SECOND).await;
+            must(&process, CLIENT, BY_ID).await;
+        }
+    }
+}

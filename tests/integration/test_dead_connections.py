@@ -1,0 +1,85 @@
+"""However many idle connections have died, and in whichever way, the next request gets a fresh response."""
+import base64
+import json
+import signal
+import sys
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from copying import schema
+from exporting import Registry
+from serve.process import binary
+from serve.purging_proxy import PurgingProxy
+from serve.receiver import Receiver, eventually
+from serve.stub import Response
+from tables import Tables
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lambda"))
+from stand_in import OPEN, Function
+
+DEATHS = ["reset", "close", "silence"]
+
+
+def function(name, engine, table, env=None, **more):
+    settings = OPEN | {"AWS_EC2_METADATA_DISABLED": "true"} | (env or {})
+    return Function(Path(binary()).with_name(f"registrar-{name}"), engine, table, settings, **more)
+
+
+def purge_while_frozen(process, proxy, death):
+    process.send_signal(signal.SIGSTOP)
+    count = proxy.purge(death)
+    process.send_signal(signal.SIGCONT)
+    return count
+
+
+def test_the_functions_and_a_server_reach_a_healthy_table(serve, dynamodb, tmp_path):
+    tables = Tables(dynamodb)
+    table = tables.new()
+    direct = Registry(serve(*tables.flags(table)).url)
+    for number in range(12):
+        for mark in range(3):
+            direct.register(f"s{number}", schema(mark))
+    with (PurgingProxy(dynamodb) as proxy, (tmp_path / "log").open("a") as log,
+          function("read", proxy, table, log=log) as read, function("write", proxy, table, log=log) as write):
+        server = serve("--table", table, "--endpoint", proxy.url, log=log)
+        for process, call in ((read.process, read.invoke), (write.process, write.invoke), (server.process, Registry(server.url).ask)):
+            for death in DEATHS:
+                assert call("GET", "/subjects/s0/versions/latest")[0] == 200
+                proxy.delay = 0.1
+                assert call("GET", "/schemas")[0] == 200
+                assert purge_while_frozen(process, proxy, death) > 10
+                new = {"schema": json.dumps(schema(f"{process.pid} {death}"))}
+                status, written = (call if process is write.process else direct.ask)("POST", "/subjects/s0/versions", new)
+                assert status == 200, written
+                assert call("GET", "/subjects/s0/versions/latest")[1].get("id") == written["id"], death
+    assert "outage" not in (tmp_path / "log").read_text()
+
+
+def test_a_function_reaches_kms(dynamodb, stub):
+    arn = "arn:aws:kms:us-east-1:111122223333:key/11111111-1111-1111-1111-111111111111"
+    material = base64.b64encode(bytes(32)).decode()
+    kms = stub(lambda _: Response({"KeyId": arn, "CiphertextBlob": material, "Plaintext": material}))
+    with PurgingProxy(kms.url) as proxy:
+        settings = {"REGISTRAR_KMS_ENDPOINT": proxy.url, "REGISTRAR_KEK_KMS_KEY_ARNS": arn}
+        with function("write", SimpleNamespace(url=dynamodb), Tables(dynamodb).new(), settings) as write:
+            kek = {"name": "k", "kmsType": "aws-kms", "kmsKeyId": arn, "shared": True}
+            assert write.invoke("POST", "/dek-registry/v1/keks", kek)[0] == 200
+            for number, death in enumerate(["reset", *DEATHS]):
+                purge_while_frozen(write.process, proxy, death)
+                kms.requests.clear()
+                status, dek = write.invoke("POST", "/dek-registry/v1/keks/k/deks", {"subject": f"s{number}"})
+                assert status == 200 and kms.requests, dek
+
+
+@pytest.mark.parametrize("death", DEATHS)
+def test_a_webhook_without_retries_gets_each_change(serve, death):
+    with Receiver() as receiver, PurgingProxy(receiver.url) as proxy:
+        webhook = receiver.webhook("a") | {"url": f"{proxy.url}/a", "retrySeconds": []}
+        registry = Registry(serve(env={"REGISTRAR_WEBHOOKS": json.dumps([webhook])}).url)
+        registry.register("first", schema(1))
+        eventually(lambda: receiver.taken("a"))
+        assert proxy.purge(death) == 1
+        registry.register("second", schema(2))
+        eventually(lambda: len(receiver.taken("a")) == 2)
