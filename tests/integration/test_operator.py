@@ -1,13 +1,16 @@
-"""A seeded model of an operator, who registers, deletes, backs up, loses data and restores, sometimes with the wrong data and with kills.
+"""A seeded model of an operator, who registers, deletes, backs up, moves and loses data and restores, sometimes with the wrong data and with kills.
 
 The invariant: an id or a (subject, version) that was ever acknowledged resolves to the same schema, with the same references, or to an
 error. A version is excused only if it was deleted permanently, or is missing after a warning that version numbers may be used again.
 """
+import contextlib
 import itertools
 import json
 import os
 import random
+import re
 import shutil
+import sqlite3
 import subprocess
 import time
 
@@ -175,6 +178,44 @@ class FolderOperator(Operator):
         harm = self.random.choice([os.remove, lambda file: os.truncate(file, 0)])
         self.damage(lambda log, _: harm(log.with_name("items.db")))
 
+    def move_in_two_passes(self):
+        """The first pass copies a served folder, and the second removes nothing. A refusal advises a copy that does."""
+        source, moved = self.home / self.place, self.home / self.empty()
+        shutil.copytree(source, moved)
+        self.work_that_is_lost()
+        self.server.stop()
+        if self.random.random() < 0.3:
+            assert self.start(self.place) and self.work()
+            self.server.kill()
+        shutil.copytree(source, moved, dirs_exist_ok=True)
+        if not self.start(moved.name):
+            assert "rsync -a --delete" in self.registrar("verify", "--data", moved).stderr
+            shutil.rmtree(moved)
+            assert self.start(shutil.copytree(source, moved).name)
+
+    def corrupt_a_page(self):
+        """Once a read has met the damage, neither this server nor the next one writes."""
+        backup, old = self.back_up(), self.place
+        self.registry.register("large", {"type": "record", "name": "L", "doc": self.random.randbytes(30_000).hex(), "fields": []})
+        self.highest = max(self.highest, self.registry.get("/subjects/large/versions/latest")["id"])
+        self.server.stop()
+        database = self.home / old / "items.db"
+        with contextlib.closing(sqlite3.connect(database)) as connection:
+            items = connection.execute("SELECT attributes FROM items WHERE length(attributes) > 20000").fetchall()
+        data = bytearray(database.read_bytes())
+        for (item,) in items:
+            # One of the two pieces lies within a page, whose first bytes point to the item's next page.
+            for piece in (item[10_000:10_032], item[10_100:10_132]):
+                for found in re.finditer(re.escape(piece), bytes(data)):
+                    page = found.start() // 4096 * 4096
+                    data[page:page + 4] = b"\xff" * 4
+        database.write_bytes(data)
+        assert self.start(old) and "damaged" in self.registry.ask("GET", "/subjects/large/versions/latest")[1]["message"]
+        assert not self.register("a")
+        assert self.start(old) and not self.register("a")
+        self.server.stop()
+        self.restore([backup], self.empty(), old)
+
     def name_a_drill(self):
         backup, drill = self.back_up(), self.back_up()
         self.serve(*self.flags(drill), env=self.random.choice([{}, {"REGISTRAR_ID_RANGE": "1-99999"}])).stop()
@@ -238,6 +279,15 @@ class TableOperator(Operator):
         if not self.start(self.place):
             self.restore([], self.place, self.place)
 
+    def copy_half(self):
+        """The schemas have arrived, and perhaps the counters, but no item that has the layout."""
+        arrived = self.random.choice([(".", "G/"), (".", "G/", "CTX")])
+        items = {key: item for key, item in self.back_up().items() if key[0].startswith(arrived)}
+        half = self.tables.new({key: item for key, item in items.items() if "CTX" in arrived or not key[0].endswith("/N")})
+        assert "--first-id" in self.registrar("upgrade", *self.flags(half)).stderr
+        assert not self.start(half)
+        self.restore([], half, half)
+
     def tear_a_transaction(self):
         """A later transaction, which refers to the torn one, has arrived whole."""
         before = self.tables.items(self.place)
@@ -258,7 +308,7 @@ class TableOperator(Operator):
 def test_nothing_gets_a_second_meaning_in_a_folder(seed, serve, registrar, stub, tmp_path):
     operator = FolderOperator(seed, serve, registrar, stub, tmp_path)
     incidents = [operator.flip_a_byte, operator.lose_the_database, operator.name_a_drill, operator.name_a_copy, operator.restore_in_place,
-                 operator.kill_a_restore]
+                 operator.kill_a_restore, operator.move_in_two_passes, operator.corrupt_a_page]
     operator.play([*operator.random.sample(incidents, len(incidents)), operator.load_bundle, *operator.random.sample(incidents, 2)])
 
 
@@ -266,6 +316,6 @@ def test_nothing_gets_a_second_meaning_in_a_folder(seed, serve, registrar, stub,
 def test_nothing_gets_a_second_meaning_in_a_table(seed, serve, registrar, stub, tmp_path, dynamodb):
     operator = TableOperator(seed, serve, registrar, stub, tmp_path)
     operator.tables = Tables(dynamodb)
-    incidents = [operator.name_a_copy, operator.kill_a_restore_under_a_server, operator.lose_meta]
+    incidents = [operator.name_a_copy, operator.kill_a_restore_under_a_server, operator.lose_meta, operator.copy_half]
     # An import refuses a schema whose reference is lost, so the tear comes last.
     operator.play([*operator.random.sample(incidents, len(incidents)), operator.load_bundle, operator.tear_a_transaction])

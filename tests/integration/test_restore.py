@@ -1,15 +1,21 @@
 """No restore or repair lets a lost id be assigned again."""
 import base64
 import json
+import sys
 from pathlib import Path
+from types import SimpleNamespace
 
 import boto3
 import pytest
 
 from copying import schema
 from exporting import Registry, until
+from serve.process import binary
 from serve.stub import Response, forward
 from tables import Tables
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lambda"))
+from stand_in import OPEN, Function
 
 
 def end(server):
@@ -78,6 +84,9 @@ def test_a_served_backup_starts_with_its_exporters_paused(serve, registrar, tmp_
     settings = {"REGISTRAR_EXPORTER_DESTINATIONS": destination.url}
     Registry(serve("--data", tmp_path / "data", env=settings).url).export(destination.url)
     registrar("backup", "--data", "data", "drill")
+    read_only = serve("--data", tmp_path / "drill", env=settings)
+    assert Registry(read_only.url).status()["state"] == "PAUSED"
+    end(read_only)
     drill = Registry(serve("--data", tmp_path / "drill", env=settings | {"REGISTRAR_ID_RANGE": "1000-1999"}).url)
     assert drill.status()["state"] == "PAUSED"
     drill.register("a", schema(1))
@@ -208,6 +217,28 @@ def test_a_running_server_gives_no_id_from_an_emptied_table_or_below_a_floor(ser
     assert "REGISTRAR_ID_RANGE" in refusal()
 
 
+def test_a_function_writes_nothing_to_a_half_copied_table(serve, dynamodb):
+    tables = Tables(dynamodb)
+    whole = tables.new()
+    Registry(serve(*tables.flags(whole)).url).register("a", schema(1))
+    for arrived in (("./I/",), ("./S/", "./I/", "./N", "CFG/")):
+        items = {key: item for key, item in tables.items(whole).items() if key[0].startswith(arrived)}
+        half = tables.new(items)
+        settings = OPEN | {"AWS_EC2_METADATA_DISABLED": "true"}
+        with Function(Path(binary()).with_name("registrar-write"), SimpleNamespace(url=dynamodb), half, settings) as function:
+            for request in (("POST", "/subjects/b/versions", {"schema": '"int"'}), ("PUT", "/config/a", {"compatibility": "NONE"})):
+                assert "--first-id" in function.invoke(*request)[1]["message"]
+        assert tables.items(half) == items
+
+
+def test_a_role_that_may_not_scan_starts_a_new_table_with_a_warning(serve, stub, dynamodb, tmp_path):
+    denied = Response({"__type": "AccessDeniedException"}, 400)
+    proxy = stub(lambda request: denied if request.headers["X-Amz-Target"].endswith("Scan") else forward(dynamodb, request))
+    with (tmp_path / "log").open("w") as log:
+        registry = Registry(serve("--table", Tables(dynamodb).new(), "--endpoint", proxy.url, log=log).url)
+    assert registry.register("a", schema(1))["id"] == 1 and "dynamodb:Scan" in (tmp_path / "log").read_text()
+
+
 def test_commands_decrypt_the_data_keys_of_a_stack(serve, registrar, stub, dynamodb):
     tables, kms = Tables(dynamodb), stub(lambda _: Response({"Plaintext": base64.b64encode(bytes(range(32))).decode()}))
     place, stack = tables.flags(tables.new()), {"REGISTRAR_KMS_DATA_KEYS": "winter:d3JhcHBlZA==", "REGISTRAR_KMS_ENDPOINT": kms.url}
@@ -233,3 +264,15 @@ def test_a_repair_does_not_take_a_failed_read_for_a_lost_reference(serve, regist
     before = tables.items(table)
     assert registrar("verify", "--repair", "--table", table, "--endpoint", proxy.url).returncode == 1
     assert tables.items(table) == before
+
+
+@pytest.mark.usefixtures("lost")
+def test_a_deleted_subject_comes_back_from_a_served_backup(serve, registrar, tmp_path):
+    registry = Registry(serve("--data", tmp_path / "data").url)
+    registry.do("DELETE", "/subjects/a")
+    assert registry.register("a", schema(1))["id"] == 1
+    for query in ("", "?permanent=true"):
+        registry.do("DELETE", "/subjects/a" + query)
+    done = registrar("import", "--from", serve("--data", tmp_path / "monday").url, "--only", "a", "--keep-mode", "a", "--url", registry.url)
+    assert done.returncode == 0 and registry.get("/subjects/a/versions/1")["id"] == 1, done
+    assert registry.register("a", schema(9))["id"] == 3

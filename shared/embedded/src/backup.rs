@@ -1,7 +1,7 @@
 //! A consistent copy of a folder, also while a server writes to it.
 
 use crate::data_dir::{DataDir, FORMAT, Format, LOCK, create_durably};
-use crate::{Folder, Marker, OpenError, private, readers, sql};
+use crate::{Folder, Marker, OpenError, disk, private, readers, sql};
 use rusqlite::Connection;
 use rusqlite::backup::{Backup, StepResult};
 use std::error::Error;
@@ -16,6 +16,9 @@ use std::path::Path;
 pub fn backup(from: &Path, to: &Path) -> Result<u64, OpenError> {
     let source = visit(from)?;
     source.check_whole()?;
+    if source.is_still_damaged()? {
+        return Err(OpenError::unusable(from, disk::DAMAGED));
+    }
     let db = reader(&source)?;
     refuse_files(to, "a backup")?;
     let target = DataDir::claim(to)?;
@@ -73,6 +76,7 @@ fn clear(dir: &DataDir) -> Result<(), OpenError> {
     for file in [dir.path().join(FORMAT)].into_iter().chain(of_database).filter(|file| file.exists()) {
         fs::remove_file(&file).map_err(|error| OpenError::io(&file, "remove the file", error))?;
     }
+    Marker::Damaged.remove(dir.path())?;
     Marker::New.remove(dir.path())
 }
 

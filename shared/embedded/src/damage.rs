@@ -2,12 +2,16 @@
 //! which would remove the evidence.
 
 use crate::data_dir::DataDir;
-use crate::{Marker, OpenError, log, readers};
+use crate::stamp::Stamp;
+use crate::{Marker, OpenError, disk, log, readers};
 use std::io::ErrorKind;
 
 const UNFINISHED: &str = "a restore into this folder has not ended; run the same `registrar restore` again";
 const NO_DATABASE: &str = "has been used, but its items.db is missing or empty; restore a backup with `registrar restore BACKUP --data NEW \
     --first-id ID`, or serve a new folder with a REGISTRAR_ID_RANGE above all ids that were ever assigned";
+const FOREIGN_LOG: &str = "its items.db and items.db-wal are from different moments, so it may lack acknowledged writes. That happens \
+    when a folder is copied while it is served, or over an earlier copy. Stop the original's server and run `rsync -a --delete ORIGINAL/ \
+    COPY/`. If the original is gone, run `registrar restore BACKUP --data NEW --first-id ID`";
 
 impl DataDir {
     pub(crate) fn check_whole(&self) -> Result<(), OpenError> {
@@ -33,7 +37,36 @@ impl DataDir {
         Err(OpenError::unusable(&self.log(), &why))
     }
 
+    fn check_log_belongs(&self) -> Result<(), OpenError> {
+        // The server has checked this at its start.
+        if self.is_served() {
+            return Ok(());
+        }
+        let logged = log::stamps(&self.log()).map_err(|error| OpenError::io(&self.log(), "read the log", error))?;
+        let file = self.database();
+        match Stamp::of_file(&file).map_err(|error| OpenError::io(&file, "read the file", error))? {
+            Some(stamp) if !stamp.matches_log(&logged) => Err(OpenError::unusable(self.path(), FOREIGN_LOG)),
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether the folder has [`Marker::Damaged`], and a check of all pages confirms it. A sound copy may have replaced the database.
+    pub(crate) fn is_still_damaged(&self) -> Result<bool, OpenError> {
+        if !Marker::Damaged.is_in(self.path()) {
+            return Ok(false);
+        }
+        let file = self.database();
+        let finding = readers::open(&self.uri(&file)?)
+            .and_then(|db| db.query_row("PRAGMA integrity_check(1)", (), |row| row.get::<_, String>(0)));
+        match finding {
+            Ok(finding) => Ok(finding != "ok"),
+            Err(error) if disk::is_damage(&error) => Ok(true),
+            Err(error) => Err(OpenError::sqlite(Some(&file), &error)),
+        }
+    }
+
     pub(crate) fn check_database(&self) -> Result<(), OpenError> {
+        self.check_log_belongs()?;
         if Marker::New.is_in(self.path()) || self.has_items()? { Ok(()) } else { Err(self.no_database()) }
     }
 

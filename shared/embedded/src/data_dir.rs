@@ -33,7 +33,7 @@ pub(crate) struct DataDir {
     dir: PathBuf,
     read_only: bool,
     /// The lock is released when the file is closed, also when the process is killed. A read-only folder may lack it.
-    _lock: Option<File>,
+    lock: Option<File>,
 }
 
 /// The formats that this program reads.
@@ -60,7 +60,7 @@ impl DataDir {
         match private::file().create(true).truncate(false).open(&path) {
             Ok(file) => {
                 locked(&dir, file.try_lock())?;
-                Ok(Self { dir, read_only: false, _lock: Some(file) })
+                Ok(Self { dir, read_only: false, lock: Some(file) })
             }
             Err(e) if forbids_writing(&e) && has_database(&dir)? => Self::claim_to_read(dir),
             Err(e) => Err(OpenError::io(&path, "open the lock file", e)),
@@ -78,7 +78,7 @@ impl DataDir {
             Err(e) if e.kind() == io::ErrorKind::NotFound => None,
             Err(e) => return Err(OpenError::io(&path, "open the lock file", e)),
         };
-        Ok(Self { dir, read_only: true, _lock: lock })
+        Ok(Self { dir, read_only: true, lock })
     }
 
     /// An existing folder that no process writes to, of which no byte is changed.
@@ -96,7 +96,7 @@ impl DataDir {
             // A server runs, so the files of its log are there.
             Err(error) if error.is_in_use() => {
                 let dir = std::path::absolute(dir).map_err(|e| OpenError::io(dir, "find the folder", e))?;
-                Ok(Self { dir, read_only: false, _lock: None })
+                Ok(Self { dir, read_only: false, lock: None })
             }
             inspected => inspected,
         }
@@ -104,6 +104,16 @@ impl DataDir {
 
     pub(crate) const fn is_read_only(&self) -> bool {
         self.read_only
+    }
+
+    /// Whether a server has the folder open, so that its files change while they are read.
+    pub(crate) const fn is_served(&self) -> bool {
+        !self.read_only && self.lock.is_none()
+    }
+
+    /// Keeps the lock, but opens the database only to read it.
+    pub(crate) const fn forbid_writing(&mut self) {
+        self.read_only = true;
     }
 
     pub(crate) fn path(&self) -> &Path {

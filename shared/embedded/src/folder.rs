@@ -2,14 +2,14 @@
 
 use crate::data_dir::{DataDir, Format};
 use crate::fairness::charged;
-use crate::group::Decided;
+use crate::group::{Decided, Verdict};
 use crate::readers::Readers;
 use crate::writer::{self, Plan, Writer};
 use crate::{Marker, OpenError, disk, private, sql, takeover};
-use registrar_store::StoreError;
 use registrar_store::table::{
     Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Scanned, Table, Transaction, Write, limits,
 };
+use registrar_store::{RefusalCause, StoreError};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -33,6 +33,8 @@ pub struct Folder {
     writer: Option<Writer>,
     /// Whether the folder still has [`Marker::New`].
     is_new: AtomicBool,
+    /// Whether the database is known to be corrupt.
+    is_damaged: AtomicBool,
     dir: DataDir,
 }
 
@@ -65,12 +67,26 @@ impl Folder {
         Self::over(dir)
     }
 
-    pub(crate) fn over(dir: DataDir) -> Result<Self, OpenError> {
+    pub(crate) fn over(mut dir: DataDir) -> Result<Self, OpenError> {
+        let is_damaged = dir.is_still_damaged()?;
+        if is_damaged {
+            tracing::error!(folder = %dir.path().display(), "{}", disk::DAMAGED);
+            dir.forbid_writing();
+        } else if !dir.is_read_only() {
+            Marker::Damaged.remove(dir.path())?;
+        }
         let is_new = AtomicBool::new(Marker::New.is_in(dir.path()));
         let file = dir.database();
         let writer = (!dir.is_read_only()).then(|| start_writer(&dir)).transpose()?;
         let readers = Readers::open(dir.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
-        Ok(Self { readers: Arc::new(readers), long_ranges: Arc::new(Semaphore::new(LONG_RANGES)), writer, is_new, dir })
+        Ok(Self {
+            readers: Arc::new(readers),
+            long_ranges: Arc::new(Semaphore::new(LONG_RANGES)),
+            writer,
+            is_new,
+            is_damaged: is_damaged.into(),
+            dir,
+        })
     }
 
     /// Whether every write is refused, because the folder may only be read.
@@ -81,6 +97,25 @@ impl Folder {
     /// Every item, ordered by address.
     pub fn items(&self) -> Result<Vec<(Address, Item)>, Fault> {
         self.readers.with(sql::all)
+    }
+
+    /// Ends all writing once a call finds the database corrupt. The marker carries that over to the next start.
+    fn watch_for_damage<T>(&self, result: Result<T, Fault>) -> Result<T, Fault> {
+        let shows_damage = matches!(result, Err(Fault::Permanent(StoreError::Refused(RefusalCause::Damaged, _))));
+        if shows_damage && !self.is_damaged.swap(true, Ordering::AcqRel) && !self.is_read_only() {
+            tracing::error!(folder = %self.dir.path().display(), "{}", disk::DAMAGED);
+            if let Err(error) = Marker::Damaged.put(self.dir.path()) {
+                tracing::error!(%error, "the next start will not know of the damage");
+            }
+        }
+        result
+    }
+
+    async fn write(&self, plan: Plan) -> Result<Verdict, Fault> {
+        if self.is_damaged.load(Ordering::Acquire) {
+            return Err(disk::damaged().into());
+        }
+        self.watch_for_damage(self.decide(plan).await.map_err(Fault::from))
     }
 
     async fn decide(&self, plan: Plan) -> Decided {
@@ -128,22 +163,22 @@ fn start_writer(dir: &DataDir) -> Result<Writer, OpenError> {
 
 impl Table for Folder {
     fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
-        Box::pin(async { Ok(charged(self.readers.with(|db| sql::read(db, addresses))?).await) })
+        Box::pin(async { Ok(charged(self.watch_for_damage(self.readers.with(|db| sql::read(db, addresses)))?).await) })
     }
 
     fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {
-        Box::pin(self.page(range))
+        Box::pin(async { self.watch_for_damage(self.page(range).await) })
     }
 
     fn scan<'a>(&'a self, after: Option<&'a Address>, limit: usize) -> Call<'a, Scanned> {
-        Box::pin(async move { self.readers.with(|db| sql::scan(db, after, limit)) })
+        Box::pin(async move { self.watch_for_damage(self.readers.with(|db| sql::scan(db, after, limit))) })
     }
 
     fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
-        Box::pin(async { Ok(self.decide(Plan::Transaction(Arc::clone(transaction))).await?.outcome()) })
+        Box::pin(async { Ok(self.write(Plan::Transaction(Arc::clone(transaction))).await?.outcome()) })
     }
 
     fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
-        Box::pin(async { Ok(self.decide(Plan::Single(Arc::clone(write))).await?.item()) })
+        Box::pin(async { Ok(self.write(Plan::Single(Arc::clone(write))).await?.item()) })
     }
 }

@@ -4,6 +4,7 @@
 
 use crate::disk::failure;
 use crate::sql;
+use crate::stamp::WriterId;
 use registrar_store::StoreError;
 use registrar_store::table::{Change, Item, Outcome, Write};
 use rusqlite::Connection;
@@ -30,9 +31,9 @@ impl Verdict {
 pub(crate) type Decided = Result<Verdict, StoreError>;
 
 /// Decides the plans in order, and returns once they are durable. If the group fails, every plan gets its error, also one that
-/// was refused: the refusal may rest on a plan before it.
-pub(crate) fn commit(db: &Connection, plans: &[&[Write]]) -> Vec<Decided> {
-    try_commit(db, plans).unwrap_or_else(|error| {
+/// was refused: the refusal may rest on a plan before it. A database in memory has no `writer`, and gets no stamp.
+pub(crate) fn commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> Vec<Decided> {
+    try_commit(db, plans, writer).unwrap_or_else(|error| {
         if !db.is_autocommit()
             && let Err(error) = sql::run(db, "ROLLBACK")
         {
@@ -43,10 +44,11 @@ pub(crate) fn commit(db: &Connection, plans: &[&[Write]]) -> Vec<Decided> {
     })
 }
 
-fn try_commit(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, StoreError> {
+fn try_commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> Result<Vec<Decided>, StoreError> {
     let run = |statement| sql::run(db, statement).map_err(failure);
     run("BEGIN IMMEDIATE")?;
     tracing::trace!(step = "group begun", plans = plans.len());
+    let changes_before = db.total_changes();
     let mut items = sql::Items::of(db).map_err(failure)?;
     let mut verdicts = Vec::with_capacity(plans.len());
     for writes in plans {
@@ -61,6 +63,12 @@ fn try_commit(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, Store
         run("RELEASE plan")?;
         verdicts.push(decided);
         tracing::trace!(step = "plan decided");
+    }
+    // A group that changes nothing needs no sync, and succeeds on a full disk.
+    if let Some(writer) = writer
+        && db.total_changes() != changes_before
+    {
+        writer.stamp(db).map_err(failure)?;
     }
     run("COMMIT")?;
     tracing::trace!(step = "group committed");
@@ -103,8 +111,9 @@ mod tests {
         db.execute_batch(trouble).unwrap();
         let plans =
             [&[put("a", 1)][..], &[put("b", 1), put("a", 1)], &[put("c", 1), put("d", 300_000)], &[put("e", 1)]];
-        let outcomes = commit(&db, &plans).into_iter().map(|decided| decided.ok().map(Verdict::outcome)).collect();
-        assert!(commit(&db, &[&[put("z", 1)]])[0].is_ok(), "the next group is committed");
+        let outcomes =
+            commit(&db, &plans, None).into_iter().map(|decided| decided.ok().map(Verdict::outcome)).collect();
+        assert!(commit(&db, &[&[put("z", 1)]], None)[0].is_ok(), "the next group is committed");
         (outcomes, sql::all(&db).unwrap().into_iter().map(|(address, _)| address.sk).collect())
     }
 

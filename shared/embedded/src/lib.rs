@@ -23,6 +23,7 @@ mod other_writers;
 mod private;
 mod readers;
 mod sql;
+mod stamp;
 mod takeover;
 mod writer;
 

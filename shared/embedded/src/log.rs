@@ -3,6 +3,7 @@
 //! `SQLite` takes the first frame with a wrong checksum for the end of the log. That is right for a write that was cut off. But each
 //! transaction is synced before the next begins, so a whole transaction behind that frame proves that acknowledged writes are damaged.
 
+use crate::stamp::Stamp;
 use std::fs::File;
 use std::io::{self, BufReader, ErrorKind, Read};
 use std::path::Path;
@@ -19,14 +20,33 @@ pub(crate) fn damage(log: &Path) -> io::Result<Option<usize>> {
     if is_removed(log)? {
         return Ok(Some(0));
     }
-    let scan = || match File::open(log) {
-        Ok(file) => first_damage(BufReader::new(file)),
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(error),
-    };
+    let scan = || read_file(log, |_| {});
     // A server may be writing, and a frame that was read half-written is whole by the second time.
     let Some(offset) = scan()? else { return Ok(None) };
     Ok((scan()? == Some(offset)).then_some(offset))
+}
+
+/// Returns the stamps of the transactions that `SQLite` would apply, oldest first.
+pub(crate) fn stamps(log: &Path) -> io::Result<Vec<Stamp>> {
+    let mut stamps = Vec::new();
+    let mut uncommitted = None;
+    read_file(log, |frame| {
+        if word(frame, 0) == 1 {
+            uncommitted = Stamp::of_page(&frame[FRAME_HEADER_BYTES..]);
+        }
+        if word(frame, 4) != 0 {
+            stamps.extend(uncommitted.take());
+        }
+    })?;
+    Ok(stamps)
+}
+
+fn read_file(log: &Path, visit: impl FnMut(&[u8])) -> io::Result<Option<usize>> {
+    match File::open(log) {
+        Ok(file) => first_damage(BufReader::new(file), visit),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error),
+    }
 }
 
 /// Whether the log is gone although its index, which a crash has left, counts frames that the database lacks.
@@ -41,7 +61,8 @@ fn is_removed(log: &Path) -> io::Result<bool> {
     Ok(is_whole && frames > copied)
 }
 
-fn first_damage(mut log: impl Read) -> io::Result<Option<usize>> {
+/// `visit` gets each frame before the first invalid one.
+fn first_damage(mut log: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<Option<usize>> {
     let mut header = [0; HEADER_BYTES];
     if !fill(&mut log, &mut header)? {
         return Ok(None);
@@ -74,6 +95,8 @@ fn first_damage(mut log: impl Read) -> io::Result<Option<usize>> {
         }
         if !is_valid {
             damaged = damaged.or(Some(offset));
+        } else if damaged.is_none() {
+            visit(&frame);
         }
         has_ended |= damaged.is_some() && commits && (is_current || damaged == Some(offset));
         before = [stored, computed];
@@ -132,7 +155,7 @@ mod tests {
         for at in (0..last).filter(|&at| is_in_header(at) || at % 499 == 0) {
             let mut damaged = log.clone();
             damaged[at] ^= 0xff;
-            assert!(first_damage(&damaged[..]).unwrap().is_some_and(|offset| offset <= at), "byte {at}");
+            assert!(first_damage(&damaged[..], |_| {}).unwrap().is_some_and(|offset| offset <= at), "byte {at}");
         }
     }
 
@@ -140,9 +163,9 @@ mod tests {
     fn a_last_write_that_is_cut_off_or_has_a_hole_is_no_damage() {
         let (mut log, last) = written("cut");
         for length in (0..log.len()).step_by(499).chain([log.len()]) {
-            assert_eq!(first_damage(&log[..length]).unwrap(), None, "{length} bytes");
+            assert_eq!(first_damage(&log[..length], |_| {}).unwrap(), None, "{length} bytes");
         }
         log[last..last + 512].fill(0);
-        assert_eq!(first_damage(&log[..]).unwrap(), None);
+        assert_eq!(first_damage(&log[..], |_| {}).unwrap(), None);
     }
 }

@@ -16,6 +16,8 @@ pub enum Marker {
     ServedBackup,
     /// A restore into it has not ended.
     Restoring,
+    /// `SQLite` has found its database corrupt, so its counters of ids cannot be trusted.
+    Damaged,
 }
 
 impl Marker {
@@ -25,6 +27,7 @@ impl Marker {
             Self::Backup => "backup",
             Self::ServedBackup => "served-backup",
             Self::Restoring => "restoring",
+            Self::Damaged => "damaged",
         })
     }
 

@@ -31,7 +31,7 @@ impl Memory {
     }
 
     fn decide(&self, writes: &[Write]) -> Decided {
-        group::commit(&lock(&self.0), &[writes]).remove(0)
+        group::commit(&lock(&self.0), &[writes], None).remove(0)
     }
 }
 

@@ -1,6 +1,7 @@
 //! The one thread that writes to a folder. It commits all plans that wait as one group.
 
 use crate::group::{self, Decided};
+use crate::stamp::WriterId;
 use crate::{other_writers, sql};
 use registrar_store::StoreError;
 use registrar_store::table::{Transaction, Write, limits};
@@ -90,10 +91,12 @@ impl Writer {
 }
 
 fn work(db: &Connection, jobs: &Receiver<Job>) {
+    let writer = WriterId::random();
     while let Ok(first) = jobs.recv() {
         tracing::trace!(step = "writer woken");
         let group = one_group(std::iter::once(first).chain(jobs.try_iter()));
-        let verdicts = group::commit(db, &group.iter().map(|(plan, _)| plan.writes()).collect::<Vec<_>>());
+        let plans: Vec<_> = group.iter().map(|(plan, _)| plan.writes()).collect();
+        let verdicts = group::commit(db, &plans, Some(writer));
         for ((_, answer), verdict) in group.into_iter().zip(verdicts) {
             // The request may be gone.
             let _ = answer.send(verdict);

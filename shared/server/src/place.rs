@@ -131,7 +131,8 @@ impl DataPlace {
             // A full disk or one damaged item must not keep the schemas from being served.
             tracing::warn!(%error, "the layout, counts or search hints stay as they are until the next start");
         }
-        Ok(Opened { store, ..opened })
+        let is_damaged = matches!(self, Self::Folder(folder) if Marker::Damaged.is_in(folder));
+        Ok(Opened { store, is_read_only: opened.is_read_only || is_damaged })
     }
 
     /// As [`DataPlace::connect`], but no byte of a folder changes.

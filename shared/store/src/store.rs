@@ -58,6 +58,8 @@ pub(crate) struct Shared {
     pub(crate) has_counted: Arc<AtomicBool>,
     /// Whether the table had layout 2 when that was last read. A commit checks it, so a wrong guess only costs an attempt.
     pub(crate) saw_previous_layout: Arc<AtomicBool>,
+    /// Whether the layout item was found to be lost, and has not been read since.
+    pub(crate) has_lost_layout: Arc<AtomicBool>,
     /// Whether the layout item named a record of fetches when it was last read.
     pub(crate) saw_fetch_record: Arc<AtomicBool>,
     pub(crate) exact_hash: Option<fn(&SchemaContent) -> Sha256Hash>,
@@ -87,6 +89,7 @@ impl Store {
                 stored_ids: Arc::default(),
                 has_counted: Arc::default(),
                 saw_previous_layout: Arc::default(),
+                has_lost_layout: Arc::default(),
                 saw_fetch_record: Arc::default(),
                 exact_hash,
                 pins_per_commit,

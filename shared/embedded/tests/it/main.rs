@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod cache;
+mod copies;
 mod folder;
 #[path = "../support/mod.rs"]
 mod support;

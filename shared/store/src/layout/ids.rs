@@ -70,7 +70,7 @@ impl Store {
     /// Refuses a new version unless the layout item, which is among the fetched ones, allows it.
     pub fn check_ids(&self, fetched: &Fetched) -> Result<(), StoreError> {
         let Some(layout) = fetched.item(&Key::Layout) else {
-            return if self.has_seen_layout() { Err(lost_layout()) } else { Ok(()) };
+            return if self.has_seen_layout() { Err(self.note_lost_layout()) } else { Ok(()) };
         };
         let read = StoredIds::decode(layout)?;
         self.note_ids(read);

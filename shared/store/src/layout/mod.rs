@@ -4,11 +4,11 @@ mod first_layout;
 pub(crate) mod ids;
 mod upgrade;
 
-use crate::protocol::key::{COPIES, Key, Scope};
+use crate::protocol::key::{COPIES, Key, NAME_END, Scope};
 use crate::search::coverage;
 use crate::table::attributes::{Attributes, number};
-use crate::table::{Change, Item, Outcome, Test, Value, Write};
-use crate::{Store, StoreError, StoredIds, counts, drafts};
+use crate::table::{Address, Change, Item, Outcome, Test, Value, Write};
+use crate::{RefusalCause, Store, StoreError, StoredIds, counts, drafts};
 use registrar_model::ContextName;
 use std::sync::atomic::Ordering;
 
@@ -19,6 +19,9 @@ const PREVIOUS: u64 = 2;
 pub(crate) const NUMBER: &str = "layout";
 /// How many parts of the table an upgrade has done; absent once it has ended.
 pub(crate) const UPGRADED: &str = "up";
+
+/// How many items of a table without a layout item are searched for schemas. Most items of a registry belong to schemas.
+const SAMPLE_ITEMS: usize = 1_000;
 
 /// The state of a table that this version can use or upgrade.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,22 +104,34 @@ impl Store {
             return Ok(Layout::Current);
         }
         if was_seen {
-            return Err(ids::lost_layout());
+            return Err(self.note_lost_layout());
         }
-        if self.is_unused().await? && self.create_layout().await? == Outcome::Committed {
+        let is_new = !self.has_counters().await? && self.sample_schema_items().await?.is_empty();
+        if is_new && self.create_layout().await? == Outcome::Committed {
             return Ok(Layout::Current);
         }
         let remains = self.layout_of_remains().await?;
         match self.get(&Key::Layout).await? {
             // Another process was first.
             Some(item) => self.note_layout(&item),
-            None if remains.is_some() => Err(ids::lost_layout()),
+            None if remains.is_some() => Err(self.note_lost_layout()),
             // A function of 0.1.0 has written data although it could not write the layout at its start.
             None => Ok(Layout::Outdated),
         }
     }
 
+    /// Whether the process has found data without its layout item. It then commits no plan.
+    pub(crate) fn has_lost_layout(&self) -> bool {
+        self.shared.has_lost_layout.load(Ordering::Relaxed)
+    }
+
+    fn note_lost_layout(&self) -> StoreError {
+        self.shared.has_lost_layout.store(true, Ordering::Relaxed);
+        ids::lost_layout()
+    }
+
     fn note_layout(&self, item: &Item) -> Result<Layout, StoreError> {
+        self.shared.has_lost_layout.store(false, Ordering::Relaxed);
         self.note_switch_in(item)?;
         self.note_fetch_record_in(item);
         self.note_ids(StoredIds::decode(item)?);
@@ -142,13 +157,37 @@ impl Store {
                 return Ok(Some(layout));
             }
         }
-        Ok(later_items.iter().any(|key| fetched.item(key).is_some()).then_some(Layout::Current))
+        if later_items.iter().any(|key| fetched.item(key).is_some()) {
+            return Ok(Some(Layout::Current));
+        }
+        // A copy that stopped half way may have only schemas. Data of layout 1 has its counters, and no sort key with `NAME_END`.
+        let sample = self.sample_schema_items().await?;
+        let has_later_keys = sample.iter().any(|address| address.sk.contains(NAME_END));
+        let is_partial_copy = has_later_keys || (!sample.is_empty() && !self.has_counters().await?);
+        Ok(is_partial_copy.then_some(Layout::Current))
     }
 
     /// A schema has left a counter in the default context, or the record of another one.
-    async fn is_unused(&self) -> Result<bool, StoreError> {
-        Ok(self.counters(&ContextName::default_context()).await?.is_empty() && self.contexts().await?.is_empty())
+    async fn has_counters(&self) -> Result<bool, StoreError> {
+        Ok(!self.counters(&ContextName::default_context()).await?.is_empty() || !self.contexts().await?.is_empty())
     }
+
+    /// The addresses of some items of subjects and schemas. Only a scan finds them without knowing a name or an id.
+    async fn sample_schema_items(&self) -> Result<Vec<Address>, StoreError> {
+        match self.retry_call(|| self.shared.table.scan(None, SAMPLE_ITEMS)).await.map_err(StoreError::from) {
+            Ok(page) => Ok(page.items.into_iter().map(|(address, _)| address).filter(is_of_schema).collect()),
+            // A role that was written for an earlier release must still be able to start a new table.
+            Err(error @ StoreError::Refused(RefusalCause::Denied, _)) => {
+                tracing::warn!(%error, "without dynamodb:Scan, a half-copied table cannot be told from a new one");
+                Ok(Vec::new())
+            }
+            Err(error) => Err(error),
+        }
+    }
+}
+
+fn is_of_schema(address: &Address) -> bool {
+    address.pk.starts_with('.') || address.pk.starts_with("G/")
 }
 
 fn first_items(layout: Layout, identity: Option<u64>) -> Vec<Write> {

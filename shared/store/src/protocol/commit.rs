@@ -68,6 +68,10 @@ impl Store {
 
     /// Sends a plan under the condition that the table has the layout that the plan was made for.
     pub(crate) async fn send_plan(&self, plan: Plan) -> Result<Outcome, StoreError> {
+        if self.has_lost_layout() {
+            // This fails until a restore has replaced the item.
+            Box::pin(self.check_layout(true)).await?;
+        }
         let Plan { name, mut actions, layout: read, raise, held_until, expects_feed, .. } = plan;
         let layout = read.unwrap_or_else(|| self.last_layout());
         let guard = self.guard_in(&mut actions);

@@ -60,7 +60,15 @@ async fn each_call_of_a_start_may_fail(table: TestTable) {
     let first = calls(table, false).await;
     assert_eq!(
         first,
-        [Operation::Create, Operation::Ready, Operation::Get, Operation::Range, Operation::Range, Operation::Commit]
+        [
+            Operation::Create,
+            Operation::Ready,
+            Operation::Get,
+            Operation::Range,
+            Operation::Range,
+            Operation::Range,
+            Operation::Commit
+        ]
     );
     assert_eq!(calls(table, true).await, [Operation::Create, Operation::Ready, Operation::Get]);
     for there in BEFORE {

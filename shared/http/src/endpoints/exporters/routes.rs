@@ -197,7 +197,10 @@ pub(crate) static STATUS: Route = Route::get(
 async fn status(call: Call) -> Answer {
     let exporter = stored(&call).await?;
     let progress = call.registry().store().exporter_progress(exporter.instance).await?;
-    let state = match progress.state(&exporter) {
+    // No process can run the exporters of a read-only folder, such as a backup. Those of a replica run in the writing region.
+    let cannot_run = call.shared.options.feed.is_read_only && call.shared.options.is_alone;
+    let state = if cannot_run { ExporterState::Paused } else { progress.state(&exporter) };
+    let state = match state {
         ExporterState::Starting => "STARTING",
         ExporterState::Running => "RUNNING",
         ExporterState::Paused => "PAUSED",
@@ -205,6 +208,9 @@ async fn status(call: Call) -> Answer {
     let has_begun = progress.pass == exporter.pass;
     let latest = call.registry().store().feed().await?.last.position;
     let mut warnings = Vec::new();
+    if cannot_run {
+        warnings.push("the data folder is served read-only, so no exporter runs".to_owned());
+    }
     if !exporter.copies_keys() && !call.registry().store().keks(None, 1).await?.is_empty() {
         warnings.push(KEYS_STAY.to_owned());
     }

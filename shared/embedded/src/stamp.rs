@@ -1,0 +1,84 @@
+//! Ties a write-ahead log to its database.
+//!
+//! `SQLite` applies any valid log that lies beside a database. If a folder is copied in two passes, the log of the first pass can
+//! survive beside the database of the second. Its old pages then hide newer ones, and ids are assigned again.
+//!
+//! So each commit writes a stamp into the first page, which goes to the log and reaches the database file with a checkpoint. A log
+//! with commits 41 to 50 belongs to a file at commit 40, or to a file that has one of the log's own stamps. A file at 60 is newer than
+//! the log, and a file at 30 lacks commits that the log does not have either.
+//!
+//! The stamp is in two header fields that `SQLite` leaves to applications. Earlier releases and other tools leave it unchanged.
+
+use rusqlite::Connection;
+use std::fs::File;
+use std::hash::{BuildHasher, RandomState};
+use std::io::{self, ErrorKind, Read};
+use std::path::Path;
+
+const MAGIC: &[u8] = b"SQLite format 3\0";
+const HEADER_BYTES: u64 = 100;
+// Offsets in the header (`https://sqlite.org/fileformat2.html#the_database_header`).
+const PAGE_COUNT: usize = 28;
+const USER_VERSION: usize = 60;
+const APPLICATION_ID: usize = 68;
+/// The pragmas take signed numbers, so both fields keep to 31 bits.
+const MASK: u32 = u32::MAX >> 1;
+
+/// A random number for one run of the writer. It tells apart two copies of a folder that have made equally many commits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct WriterId(u32);
+
+impl WriterId {
+    pub(crate) fn random() -> Self {
+        Self(u32::try_from(RandomState::new().hash_one(()) & u64::from(MASK)).unwrap_or_default())
+    }
+
+    /// Stamps the open transaction.
+    pub(crate) fn stamp(self, db: &Connection) -> rusqlite::Result<()> {
+        let last: i32 = db.prepare_cached("PRAGMA user_version")?.query_row((), |row| row.get(0))?;
+        let commit = next_commit(last.cast_unsigned());
+        db.execute_batch(&format!("PRAGMA user_version = {commit}; PRAGMA application_id = {}", self.0))
+    }
+}
+
+fn next_commit(commit: u32) -> u32 {
+    commit.wrapping_add(1) & MASK
+}
+
+/// What the first page says about the last commit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stamp {
+    commit: u32,
+    writer: WriterId,
+    pages: u32,
+}
+
+impl Stamp {
+    /// `None` if this is not the first page of a database.
+    pub(crate) fn of_page(page: &[u8]) -> Option<Self> {
+        if !page.starts_with(MAGIC) {
+            return None;
+        }
+        let field = |at: usize| page.get(at..)?.first_chunk().copied().map(u32::from_be_bytes);
+        Some(Self { commit: field(USER_VERSION)?, writer: WriterId(field(APPLICATION_ID)?), pages: field(PAGE_COUNT)? })
+    }
+
+    /// Reads the file without its log. The process must not have the database open: closing a file releases all its locks.
+    pub(crate) fn of_file(database: &Path) -> io::Result<Option<Self>> {
+        let mut header = Vec::new();
+        match File::open(database) {
+            Ok(file) => file.take(HEADER_BYTES).read_to_end(&mut header).map(|_| Self::of_page(&header)),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Whether a log with these stamps belongs to a file with this one.
+    pub(crate) fn matches_log(self, logged: &[Self]) -> bool {
+        let Some(first) = logged.first() else { return true };
+        // An earlier release changes only the number of pages, which never falls.
+        let covers_file =
+            |stamp: &Self| stamp.commit == self.commit && stamp.writer == self.writer && stamp.pages >= self.pages;
+        first.commit == next_commit(self.commit) || logged.iter().any(covers_file)
+    }
+}
