@@ -3,6 +3,7 @@
 use crate::api::Api;
 use crate::entries::EntryKind;
 use crate::finding::Finding;
+use crate::import::partial_read::read_matching;
 use crate::inventory::Inventory;
 use crate::origins::server::Reading;
 use crate::origins::signature::SigningKey;
@@ -59,10 +60,7 @@ impl Export {
         api.require_whole()?;
         let key = self.signing_key.as_deref().map(SigningKey::read).transpose()?;
         let access = if self.complete { server_entries::read_access(api).await? } else { Vec::new() };
-        let also = self.also.iter().map(|name| Subject::parse(name)).collect();
-        let reading = Reading { with_history: self.complete, goes_past_damage: true, ..Reading::default() };
-        let mut inventory = Box::pin(server::read_without(api, &also, &|_| false, reading)).await?;
-        Box::pin(server_entries::read_source(api, &mut inventory, &|_| false, self.complete)).await?;
+        let mut inventory = self.read(api).await?;
         inventory.entries.extend(access);
         crate::import::selection::limit(&mut inventory, &self.only)?;
         inventory.leave_out_unknown_members();
@@ -91,6 +89,21 @@ impl Export {
             findings,
             not_copied: inventory.left_out,
         })
+    }
+
+    async fn read(&self, api: &Api) -> Result<Inventory, Error> {
+        let also = self.also.iter().map(|name| Subject::parse(name)).collect();
+        // Only a scan of the whole table has the times and authors of a complete export.
+        if !self.only.is_empty()
+            && !self.complete
+            && let Some(part) = read_matching(api, &self.only, &also).await?
+        {
+            return Ok(part);
+        }
+        let reading = Reading { with_history: self.complete, goes_past_damage: true, ..Reading::default() };
+        let mut inventory = Box::pin(server::read_without(api, &also, &|_| false, reading)).await?;
+        Box::pin(server_entries::read_source(api, &mut inventory, &|_| false, self.complete)).await?;
+        Ok(inventory)
     }
 
     /// Returns whether the bundle goes to stdout, where nothing else may be printed then.

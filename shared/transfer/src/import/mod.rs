@@ -10,6 +10,7 @@ mod journal;
 mod key_copy;
 mod mapping;
 mod modes;
+pub(crate) mod partial_read;
 mod preflight;
 mod report;
 mod reservation;

@@ -21,7 +21,8 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     let aliased: Vec<_> = chosen.iter().flat_map(|subject| alias_targets(source, subject)).collect();
     chosen.extend(aliased.into_iter().filter(|subject| !subject.is_context()));
     count_inherited(source, &chosen);
-    let needed = needed_versions(source, &chosen);
+    let mut needed = needed_versions(source, &chosen);
+    needed.retain(|key| source.versions.contains_key(key));
     source.versions.retain(|key, _| needed.contains(key));
     let contexts: BTreeSet<_> =
         needed.iter().map(|key| &key.subject).chain(&chosen).map(|one| scope_of(one.context())).collect();
@@ -51,7 +52,8 @@ fn count_inherited(source: &mut Inventory, chosen: &BTreeSet<Subject>) {
     }
 }
 
-fn needed_versions(source: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<VersionKey> {
+/// The versions of the chosen subjects and all that they refer to, including targets that the inventory lacks.
+pub(super) fn needed_versions(source: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<VersionKey> {
     let mut open: Vec<_> = source.versions.keys().filter(|key| chosen.contains(&key.subject)).cloned().collect();
     for (key, draft) in source.entries_of(EntryKind::Draft).filter(|(key, _)| chosen.contains(&key.scope)) {
         let references = Vec::<StoredReference>::deserialize(&draft["references"]).unwrap_or_default();
@@ -59,8 +61,8 @@ fn needed_versions(source: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<V
     }
     let mut needed = BTreeSet::new();
     while let Some(key) = open.pop() {
-        if let Some(version) = source.versions.get(&key)
-            && needed.insert(key.clone())
+        if needed.insert(key.clone())
+            && let Some(version) = source.versions.get(&key)
         {
             open.extend(version.content.targets(&key));
         }

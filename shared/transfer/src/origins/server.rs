@@ -112,7 +112,7 @@ pub(crate) async fn read_without(
 }
 
 /// A registrar responds with 500 where the items of a subject contradict each other, or lists what it then does not show.
-fn is_damage(error: &Error) -> bool {
+pub(crate) fn is_damage(error: &Error) -> bool {
     use registrar_client::ErrorKind::{Other, Refused};
     matches!(error.kind, Other | Refused { status: http::StatusCode::INTERNAL_SERVER_ERROR, .. })
 }
@@ -160,12 +160,31 @@ async fn read_contexts(api: &Api, inventory: &mut Inventory) -> Result<bool, Err
     let Some(names) = api.list(calls::contexts()).await? else { return Ok(false) };
     let contexts = names.iter().filter_map(|name| ContextName::parse_lenient(name));
     for context in contexts.filter(|context| !context.is_default()) {
-        let found =
-            api.find_if_supported(calls::context(context.as_str()).read_as::<Value>()).await?.unwrap_or_default();
-        let record = found.get("description").map_or(json!({}), |text| json!({ "description": text }));
-        inventory.set(SettingKind::Context, scope_of(&context), record)?;
+        read_context_record(api, &context, inventory).await?;
     }
     Ok(true)
+}
+
+async fn read_context_record(api: &Api, context: &ContextName, inventory: &mut Inventory) -> Result<(), Error> {
+    let found = api.find_if_supported(calls::context(context.as_str()).read_as::<Value>()).await?.unwrap_or_default();
+    let record = found.get("description").map_or(json!({}), |text| json!({ "description": text }));
+    Ok(inventory.set(SettingKind::Context, scope_of(context), record)?)
+}
+
+/// Adds the records and settings of these contexts, and the settings of the top level.
+pub(crate) async fn read_some_contexts(
+    api: &Api,
+    contexts: &BTreeSet<ContextName>,
+    inventory: &mut Inventory,
+) -> Result<(), Error> {
+    let names = api.list(calls::contexts()).await?.unwrap_or_default();
+    for context in contexts.iter().filter(|context| !context.is_default()) {
+        if names.iter().any(|name| name == context.as_str()) {
+            read_context_record(api, context, inventory).await?;
+        }
+        inventory.settings.extend(read_subject(api, &scope_of(context), &Inventory::default()).await?.settings);
+    }
+    read_top(api, inventory, true).await
 }
 
 /// What the lists have told before the scopes are read.
@@ -352,8 +371,18 @@ pub(super) const KEPT: [&str; 6] =
     ["resourceId", "resourceName", "resourceNamespace", "resourceType", "associationType", "lifecycle"];
 
 async fn read_associations(api: &Api, inventory: &mut Inventory, with_history: bool) -> Result<(), Error> {
+    let entries = api.list(calls::associations().read_as::<Vec<Value>>()).await?.unwrap_or_default();
+    add_associations(api, entries, inventory, with_history)
+}
+
+pub(crate) fn add_associations(
+    api: &Api,
+    entries: Vec<Value>,
+    inventory: &mut Inventory,
+    with_history: bool,
+) -> Result<(), Error> {
     let mut by_subject: BTreeMap<Subject, Vec<Value>> = BTreeMap::new();
-    for entry in api.list(calls::associations().read_as::<Vec<Value>>()).await?.unwrap_or_default() {
+    for entry in entries {
         let subject = entry["subject"].as_str().ok_or_else(|| api.fault("an association has no subject"))?;
         if with_history {
             let mut history = members(&entry, &["guid", "updateTs"]);

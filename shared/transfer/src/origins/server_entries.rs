@@ -10,6 +10,9 @@ use registrar_model::{DekAlgorithm, Subject};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
+/// The name under which the DEKs of skipped subjects are counted.
+pub(crate) const SKIPPED_DEKS: &str = "DEKs of skipped subjects";
+
 type Entries = Vec<(EntryKey, Value)>;
 
 /// Adds the entries of a source. `complete` adds keys, policy and histories.
@@ -150,7 +153,7 @@ pub(crate) async fn read_key_registry(
     let mut deks = Vec::new();
     for ((key, kek), subjects) in api.workers.each("KEKs", &names, read).await? {
         let (skipped, wanted): (Vec<_>, Vec<_>) = subjects.into_iter().partition(|name| skips(&Subject::parse(name)));
-        inventory.leave_out("DEKs of skipped subjects", skipped.len());
+        inventory.leave_out(SKIPPED_DEKS, skipped.len());
         deks.extend(wanted.into_iter().map(|subject| (key.name.clone(), subject)));
         inventory.entries.insert(key, kek);
     }

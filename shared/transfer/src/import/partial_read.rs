@@ -1,0 +1,138 @@
+//! Reads only what [`super::selection`] will keep, so that the work of `export --only` does not grow with the registry.
+
+use super::mapping::alias_targets;
+use super::selection::needed_versions;
+use crate::api::Api;
+use crate::inventory::{Inventory, shown};
+use crate::origins::catalog::Catalog;
+use crate::origins::{one_subject, server, server_entries};
+use registrar_client::calls::{self, associations, drafts};
+use registrar_client::{Error, Transport};
+use registrar_model::{ContextName, Subject, SubjectGlob};
+use serde_json::Value;
+use std::collections::BTreeSet;
+
+/// Only a scan of the whole table would find these.
+const UNLISTED: &str = "a pattern with `*` may miss subjects that have only settings, and those that you may not read; --also names the former";
+
+/// Reads the subjects that match, with all that belongs to them. `None` if the whole registry must be read instead: because it
+/// is another product, whose responses can only be interpreted together, or because a subject is damaged.
+pub(crate) async fn read_matching(
+    api: &Api,
+    only: &[String],
+    also: &BTreeSet<Subject>,
+) -> Result<Option<Inventory>, Error> {
+    if api.is_apicurio() || !lists_all_drafts(api).await? {
+        return Ok(None);
+    }
+    let globs: Vec<_> = only.iter().cloned().map(SubjectGlob).collect();
+    match Box::pin(read_part(api, &globs, also)).await {
+        // The whole read reports what is damaged or hidden, and goes on.
+        Err(error) if server::is_damage(&error) || error.is_denied() => Ok(None),
+        read => read,
+    }
+}
+
+async fn lists_all_drafts(api: &Api) -> Result<bool, Error> {
+    let call = drafts::all().with("limit", 1);
+    let response = api.respond(&call).await?;
+    Ok(api.read(&call, &response).is_ok() && drafts::warning(response.headers()).is_none())
+}
+
+async fn read_part(api: &Api, globs: &[SubjectGlob], also: &BTreeSet<Subject>) -> Result<Option<Inventory>, Error> {
+    let matches = |subject: &Subject| !subject.is_context() && globs.iter().any(|glob| glob.matches(subject));
+    let drafts = api.list(drafts::all()).await?.unwrap_or_default();
+    let drafted: BTreeSet<_> = drafts.iter().map(|draft| Subject::parse(&draft.subject)).collect();
+    let mut chosen = also | &drafted;
+    for glob in globs {
+        let Some(subjects) = list_candidates(api, glob).await? else { return Ok(None) };
+        chosen.extend(subjects);
+    }
+    chosen.retain(|subject| matches(subject) && subject.check().is_ok());
+
+    let mut inventory = Inventory { catalog: Some(Catalog { drafted, ..Catalog::default() }), ..Inventory::default() };
+    one_subject::read_into(api, &chosen, &mut inventory).await?;
+    let mut aliased: BTreeSet<_> = chosen.iter().flat_map(|subject| alias_targets(&inventory, subject)).collect();
+    aliased.retain(|subject| !subject.is_context() && !chosen.contains(subject));
+    one_subject::read_into(api, &aliased, &mut inventory).await?;
+    chosen.extend(aliased);
+    read_associations(api, &chosen, &mut inventory).await?;
+    read_referenced_subjects(api, &chosen, &mut inventory).await?;
+    let contexts = contexts_of(&inventory, &chosen);
+    server::read_some_contexts(api, &contexts, &mut inventory).await?;
+
+    let skips = |subject: &Subject| !matches(subject) && !chosen.contains(subject);
+    server_entries::read_source(api, &mut inventory, &skips, false).await?;
+    inventory.left_out.remove(server_entries::SKIPPED_DEKS);
+    // Drafts have references, too.
+    read_referenced_subjects(api, &chosen, &mut inventory).await?;
+    let further_contexts = &contexts_of(&inventory, &chosen) - &contexts;
+    if !further_contexts.is_empty() {
+        server::read_some_contexts(api, &further_contexts, &mut inventory).await?;
+    }
+    if globs.iter().any(|glob| glob.0.contains('*')) {
+        inventory.notes.insert(UNLISTED.to_owned());
+    }
+    Ok(Some(inventory))
+}
+
+fn contexts_of(inventory: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<ContextName> {
+    let of_entries = inventory.entries.keys().map(|key| &key.scope);
+    inventory.subjects().into_iter().chain(chosen).chain(of_entries).map(|subject| subject.context().clone()).collect()
+}
+
+/// Lists the subjects that may match. `None` if most of the registry matches, which is faster to read as a whole.
+async fn list_candidates(api: &Api, glob: &SubjectGlob) -> Result<Option<Vec<Subject>>, Error> {
+    if !glob.0.contains('*') {
+        return Ok(Some(vec![Subject::parse(&glob.0)]));
+    }
+    let (context, name) = glob.qualified().unwrap_or((".", &glob.0));
+    let context = if context.contains('*') { "*" } else { context };
+    let stem = name.split('*').next().unwrap_or_default();
+    let is_narrow = !stem.is_empty() || !matches!(context, "." | "*");
+    let prefix = if is_narrow { format!(":{context}:{stem}") } else { ":*:".to_owned() };
+    let names = api.list(calls::subjects().flag("deleted", true).with("subjectPrefix", &prefix)).await?;
+    let mut subjects: Vec<_> = names.iter().flatten().map(|name| Subject::parse(name)).collect();
+    if !is_narrow {
+        let matching = subjects.iter().filter(|subject| glob.matches(subject)).count();
+        return Ok((2 * matching <= subjects.len()).then_some(subjects));
+    }
+    // Only the list of schemas names aliases.
+    let call = calls::schemas().flag("deleted", true).flag("latestOnly", true).flag("aliases", true);
+    let add_aliases = |entry: Value| {
+        subjects
+            .extend(entry["aliases"].as_array().into_iter().flatten().filter_map(Value::as_str).map(Subject::parse));
+    };
+    api.each_schema(call.with("subjectPrefix", prefix), add_aliases).await?;
+    Ok(Some(subjects))
+}
+
+/// Reads the subjects that the chosen ones refer to, level by level.
+async fn read_referenced_subjects(
+    api: &Api,
+    chosen: &BTreeSet<Subject>,
+    inventory: &mut Inventory,
+) -> Result<(), Error> {
+    let mut read = chosen | &inventory.scopes();
+    loop {
+        let needed = needed_versions(inventory, chosen).into_iter().map(|key| key.subject);
+        let unread: BTreeSet<_> = needed.filter(|subject| !read.contains(subject)).collect();
+        if unread.is_empty() {
+            return Ok(());
+        }
+        one_subject::read_into(api, &unread, inventory).await?;
+        read.extend(unread);
+    }
+}
+
+async fn read_associations(api: &Api, chosen: &BTreeSet<Subject>, inventory: &mut Inventory) -> Result<(), Error> {
+    let read = async |subject: &Subject| {
+        let mut entries =
+            api.list(associations::by_subject(shown(subject)).read_as::<Vec<Value>>()).await?.unwrap_or_default();
+        // An alias may lead to the associations of its target.
+        entries.retain(|entry| entry["subject"].as_str().is_none_or(|name| Subject::parse(name) == *subject));
+        Ok(entries)
+    };
+    let entries = api.workers.each("associations", chosen, read).await?;
+    server::add_associations(api, entries.concat(), inventory, false)
+}
