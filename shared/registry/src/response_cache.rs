@@ -109,7 +109,8 @@ impl Registry {
     /// What the response of a traced request depends on; `None` if it cannot be cached. A denial is logged, so its request always runs.
     /// Without dependencies no read can confirm the response, and it serves only during an outage.
     pub fn dependencies(&self) -> Option<(Option<CacheDependencies>, RecordedChecks)> {
-        let recorded = self.with_recorded_checks(std::mem::take)?;
+        let mut recorded = self.with_recorded_checks(std::mem::take)?;
+        recorded.checks.shrink_to_fit();
         let is_denied = self.permissions().is_some_and(|permissions| permissions.denial.get().is_some());
         (!is_denied).then(|| (self.store.dependencies(), recorded))
     }

@@ -48,6 +48,18 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         }
     }
 
+    /// The bytes that its entries take.
+    pub fn bytes(&self) -> usize {
+        self.0.as_ref().map_or(0, |cache| cache.weight().try_into().unwrap_or(usize::MAX))
+    }
+
+    /// Changes its bound, and evicts what no longer fits.
+    pub fn resize(&self, bytes: usize) {
+        if let Some(cache) = &self.0 {
+            cache.set_capacity(bytes as u64);
+        }
+    }
+
     /// Whether any value passes a test.
     pub fn any(&self, test: impl Fn(&V) -> bool) -> bool
     where
@@ -56,7 +68,8 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         self.0.as_ref().is_some_and(|cache| cache.iter().any(|(_, (value, _))| test(&value)))
     }
 
-    /// Forgets the value of a key.
+    /// Forgets the value of a key, and also that the key was evicted. Do not call it before an insert: a key that returns soon
+    /// after its eviction is what displaces entries that nobody reads any more.
     pub fn remove(&self, key: &(impl Hash + Equivalent<K> + ?Sized)) {
         if let Some(cache) = &self.0 {
             cache.remove(key);

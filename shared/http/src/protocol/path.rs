@@ -44,6 +44,11 @@ pub fn strip_base<'a>(path: &'a str, base: &str) -> Option<&'a str> {
 /// Decoded path parameters under their names in the pattern.
 pub(crate) type Params = Vec<(&'static str, String)>;
 
+/// The subject that a path names.
+pub(crate) fn subject_of(params: &Params) -> Option<&str> {
+    params.iter().find(|(name, _)| *name == "subject").map(|(_, subject)| subject.as_str())
+}
+
 /// The path of a request for the log. It ends before anything but an id in the place of one: that may be a secret.
 pub(crate) fn for_log(parts: &Parts) -> &str {
     let path = parts.uri.path();

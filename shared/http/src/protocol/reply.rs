@@ -45,26 +45,32 @@ pub(crate) struct Fetch {
 pub(crate) struct Reply {
     status: StatusCode,
     media_type: &'static str,
-    allow: Option<String>,
-    link: Option<String>,
-    state: Option<StateHeaders>,
-    stamp: Option<SettingStamp>,
-    warning: Option<Box<str>>,
+    rare: Option<Box<RareParts>>,
     fetch: Option<Fetch>,
     /// What an old client gets of the body, if the settings allow for such clients.
     old_form: Option<OldForm>,
     /// Seconds; 0 for none.
     max_age: u32,
-    /// The seconds since it was last known to be true, if it is sent during an outage.
-    age: Option<u64>,
     /// Whether no cache may keep it.
     is_no_store: bool,
     /// Whether it has no `ETag`.
     is_secret: bool,
-    delay: Option<Delay>,
     body: Bytes,
     /// For a reply that is cached: its body compressed, once a client has asked for that.
     compressed: Option<Arc<OnceLock<Option<Bytes>>>>,
+}
+
+/// What few replies have. It is apart, so that it takes no room in the response cache.
+#[derive(Clone, Default)]
+struct RareParts {
+    allow: Option<String>,
+    link: Option<String>,
+    state: Option<StateHeaders>,
+    stamp: Option<SettingStamp>,
+    warning: Option<Box<str>>,
+    /// The seconds since it was last known to be true, if it is sent during an outage.
+    age: Option<u64>,
+    delay: Option<Delay>,
 }
 
 impl Reply {
@@ -78,18 +84,12 @@ impl Reply {
         Self {
             status,
             media_type,
-            allow: None,
-            link: None,
-            state: None,
-            stamp: None,
-            warning: None,
+            rare: None,
             fetch: None,
             old_form: None,
             max_age: 0,
-            age: None,
             is_no_store: false,
             is_secret: false,
-            delay: None,
             body,
             compressed: None,
         }
@@ -137,33 +137,43 @@ impl Reply {
     /// A copy that is sent many times. `None` if it has a cursor, which is for one caller.
     pub(crate) fn for_cache(&self) -> Option<Self> {
         let compressed = (self.body.len() >= encoding::MIN_BYTES).then(Arc::default);
+        let has_link = self.rare.as_ref().is_some_and(|rare| rare.link.is_some());
         // The buffer of the body may be much larger than the body.
-        self.link.is_none().then(|| Self { body: Bytes::copy_from_slice(&self.body), compressed, ..self.clone() })
+        (!has_link).then(|| Self { body: Bytes::copy_from_slice(&self.body), compressed, ..self.clone() })
     }
 
     /// The most bytes that it has on the heap.
     pub(crate) fn memory(&self) -> usize {
-        self.body.len() * if self.compressed.is_some() { 2 } else { 1 }
+        let rare =
+            self.rare.as_ref().map_or(0, |rare| size_of::<RareParts>() + rare.warning.as_deref().map_or(0, str::len));
+        rare + self.body.len() * if self.compressed.is_some() { 2 } else { 1 }
+    }
+
+    fn with_rare<T>(mut self, value: Option<T>, part: fn(&mut RareParts) -> &mut Option<T>) -> Self {
+        if value.is_some() || self.rare.is_some() {
+            *part(self.rare.get_or_insert_default()) = value;
+        }
+        self
     }
 
     pub(crate) fn allow(self, methods: String) -> Self {
-        Self { allow: Some(methods), ..self }
+        self.with_rare(Some(methods), |rare| &mut rare.allow)
     }
 
     pub(crate) fn link(self, link: Option<String>) -> Self {
-        Self { link, ..self }
+        self.with_rare(link, |rare| &mut rare.link)
     }
 
     pub(crate) fn state(self, state: Option<StateHeaders>) -> Self {
-        Self { state, ..self }
+        self.with_rare(state, |rare| &mut rare.state)
     }
 
     pub(crate) fn stamp(self, stamp: Option<SettingStamp>) -> Self {
-        Self { stamp, ..self }
+        self.with_rare(stamp, |rare| &mut rare.stamp)
     }
 
     pub(crate) fn warning(self, warning: Option<Box<str>>) -> Self {
-        Self { warning, ..self }
+        self.with_rare(warning, |rare| &mut rare.warning)
     }
 
     pub(crate) fn fetched(self, fetch: Option<Fetch>) -> Self {
@@ -183,7 +193,7 @@ impl Reply {
     }
 
     pub(crate) fn age(self, seconds: u64) -> Self {
-        Self { age: Some(seconds), ..self }
+        self.with_rare(Some(seconds), |rare| &mut rare.age)
     }
 
     pub(crate) fn no_store(self, is_no_store: bool) -> Self {
@@ -195,7 +205,7 @@ impl Reply {
     }
 
     pub(crate) fn delay(self, delay: Option<Delay>) -> Self {
-        Self { delay, ..self }
+        self.with_rare(delay, |rare| &mut rare.delay)
     }
 
     pub(crate) fn media_type(self, media_type: &'static str) -> Self {
@@ -215,25 +225,26 @@ impl Reply {
     /// Adds the headers, compresses the body if the client asks for it, and leaves an answer to HEAD without a body. The
     /// operator's headers come first, so that they replace none of the server's own.
     pub(crate) fn response(mut self, parts: &Parts, options: &impl ReplyOptions) -> Response<Bytes> {
+        let rare = self.rare.take().map_or_else(RareParts::default, |rare| *rare);
         let mut headers = HeaderMap::with_capacity(6);
         options.response_headers().write(&mut headers, SystemTime::now());
         if self.status != StatusCode::NO_CONTENT {
             headers.insert(CONTENT_TYPE, HeaderValue::from_static(self.media_type));
         }
         headers.insert(request_id::NAME, request_id::of(&parts.headers));
-        if let Some(allow) = self.allow.and_then(|allow| HeaderValue::try_from(allow).ok()) {
+        if let Some(allow) = rare.allow.and_then(|allow| HeaderValue::try_from(allow).ok()) {
             headers.insert(ALLOW, allow);
         }
-        if let Some(link) = self.link.and_then(|link| HeaderValue::try_from(link).ok()) {
+        if let Some(link) = rare.link.and_then(|link| HeaderValue::try_from(link).ok()) {
             add(&mut headers, LINK, link);
         }
-        if let Some(Ok(warning)) = self.warning.as_deref().map(HeaderValue::from_str) {
+        if let Some(Ok(warning)) = rare.warning.as_deref().map(HeaderValue::from_str) {
             add(&mut headers, http::header::WARNING, warning);
         }
-        if let Some(state) = self.state {
+        if let Some(state) = rare.state {
             state.write(&mut headers);
         }
-        if let Some(age) = self.age {
+        if let Some(age) = rare.age {
             headers.insert(http::header::AGE, HeaderValue::from(age));
         }
         if self.status == StatusCode::SERVICE_UNAVAILABLE {
@@ -275,9 +286,9 @@ impl Reply {
             }
         }
         if is_cacheable {
-            let seed = self.state.map(StateHeaders::seed);
+            let seed = rare.state.map(StateHeaders::seed);
             caching::describe(&parts.headers, &body, seed, self.max_age, options.is_open(), &mut headers);
-            if let Some(stamp) = self.stamp {
+            if let Some(stamp) = rare.stamp {
                 caching::add_stamp(&mut headers, stamp);
                 web_pages::expose_tag(&mut headers);
             }
@@ -293,7 +304,7 @@ impl Reply {
         let mut response = Response::new(body);
         *response.status_mut() = self.status;
         *response.headers_mut() = headers;
-        if let Some(delay) = self.delay {
+        if let Some(delay) = rare.delay {
             response.extensions_mut().insert(delay);
         }
         response

@@ -2,23 +2,28 @@
 //!
 //! A request finds its response behind the gate, where one read confirms it. If it needs no read, `serve` asks before anything else.
 
+mod entries;
+
 use super::last_good::LastGood;
 use super::route::Route;
+use super::rule::Rule;
 use super::{HttpService, Routed};
 use crate::gate::Caller;
 use crate::protocol::failure::Failure;
 use crate::protocol::media_type;
-use crate::protocol::path::Params;
+use crate::protocol::path::subject_of;
 use crate::protocol::reply::Reply;
 use crate::{HttpOptions, Visitor};
 use bytes::Bytes;
+use entries::CacheEntries;
 use http::header::ACCEPT;
 use http::request::Parts;
 use http::{HeaderValue, Method, Response};
+use registrar_access::Action;
 use registrar_metrics::Metric;
 use registrar_registry::{LIGHT_BYTES, RecordedChecks, Registry, RegistryError};
 use registrar_settings::{Values, declared};
-use registrar_store::{Basis, ByteCache, CacheDependencies, CacheRule, Store};
+use registrar_store::{Basis, CacheDependencies, CacheRule, Store};
 use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
@@ -58,7 +63,8 @@ struct CachedResponse {
     last_good: Option<LastGood>,
     checks: RecordedChecks,
     route: &'static Route,
-    params: Params,
+    /// For the log and for traces.
+    subject: Option<Box<str>>,
     /// The one `Accept` header, or none, for which the reply has its media type.
     accept: Option<HeaderValue>,
 }
@@ -72,9 +78,7 @@ impl CachedResponse {
 
 /// The responses by path, query and body.
 pub(crate) struct ResponseCache {
-    small: ByteCache<Box<[u8]>, Arc<CachedResponse>>,
-    /// Lists and large schemas, each of which would push out many small responses.
-    large: ByteCache<Box<[u8]>, Arc<CachedResponse>>,
+    entries: CacheEntries<Arc<CachedResponse>>,
     /// The most bytes of a response's body.
     longest: usize,
     /// For how long into an outage responses are sent.
@@ -87,8 +91,7 @@ impl ResponseCache {
         let bytes = options.response_cache.bytes;
         let outage = if store.has_outage_watch() { options.response_cache.outage } else { Duration::ZERO };
         (bytes > 0 && !(options.replica && outage.is_zero())).then(|| Self {
-            small: ByteCache::new(bytes / 2),
-            large: ByteCache::of_large_values(bytes / 2),
+            entries: CacheEntries::new(bytes),
             longest: bytes / 12,
             outage,
         })
@@ -97,7 +100,7 @@ impl ResponseCache {
     /// Whether the table is down, and there is a response to send meanwhile.
     pub(crate) fn bridges_outage(&self, store: &Store) -> bool {
         let holds = |cached: &Arc<CachedResponse>| cached.last_good.as_ref().is_some_and(LastGood::holds);
-        self.is_within_outage(store) && (self.small.any(holds) || self.large.any(holds))
+        self.is_within_outage(store) && self.entries.any(holds)
     }
 
     fn is_within_outage(&self, store: &Store) -> bool {
@@ -115,30 +118,19 @@ impl ResponseCache {
         Some(cached.reply.clone().age(store.runtime().now_millis().saturating_sub(confirmed) / 1_000))
     }
 
-    fn get(&self, key: &[u8]) -> Option<Arc<CachedResponse>> {
-        self.small.get(key).or_else(|| self.large.get(key))
-    }
-
-    fn remove(&self, key: &[u8]) {
-        self.small.remove(key);
-        self.large.remove(key);
-    }
-
     fn insert(&self, key: &[u8], response: CachedResponse) {
-        let params: usize = response.params.iter().map(|(_, value)| 64 + value.len()).sum();
         let accept = response.accept.as_ref().map_or(0, HeaderValue::len);
         let parts = [
-            key.len(),
             response.reply.memory(),
             response.dependencies.as_ref().map_or(0, CacheDependencies::memory),
             response.last_good.as_ref().map_or(0, LastGood::memory),
             response.checks.memory(),
-            params,
+            response.subject.as_deref().map_or(0, str::len),
             accept,
         ];
-        let cache = if key.len() + response.reply.len() > LIGHT_BYTES { &self.large } else { &self.small };
-        self.remove(key);
-        cache.insert(key.into(), Arc::new(response), size_of::<CachedResponse>() + parts.iter().sum::<usize>());
+        let is_large = key.len() + response.reply.len() > LIGHT_BYTES;
+        let bytes = size_of::<CachedResponse>() + parts.iter().sum::<usize>();
+        self.entries.insert(key, Arc::new(response), bytes, is_large);
     }
 }
 
@@ -154,7 +146,7 @@ impl HttpService {
     pub fn respond_from_cache(&self, parts: &Parts) -> Option<Response<Bytes>> {
         let shared = &*self.shared;
         let cache = shared.response_cache.as_ref().filter(|_| parts.method == Method::GET)?;
-        let cached = cache.small.get(&*key(parts, &[])?)?;
+        let cached = cache.entries.get_small(&*key(parts, &[])?)?;
         let dependencies = cached.confirmable()?;
         let (store, watch) = (shared.registry.store(), self.watch(&parts.method, &parts.headers));
         let now = store.runtime().now_millis();
@@ -168,7 +160,7 @@ impl HttpService {
             None if store.is_valid_without_read(dependencies, None, true, now) => None,
             None => return None,
         };
-        watch.routed(cached.route.about.id, cached.route.pattern, &cached.params);
+        watch.routed_to_subject(cached.route.about.id, cached.route.pattern, cached.subject.as_deref());
         watch.called_by(caller.as_ref());
         self.note_fetch(&cached.reply, caller.as_ref(), parts);
         let reply = cached.reply.clone();
@@ -198,7 +190,13 @@ impl HttpService {
             caller.as_ref().is_none_or(|caller| cached.checks.admits(&caller.permissions))
         };
         let run = || Box::pin(self.run_and_cache((cache, &key), routed, parts, body, registry.clone(), caller.clone()));
-        let Some(cached) = cache.get(&key).filter(admits) else { return run().await };
+        let Some(cached) = cache.entries.get(&key).filter(admits) else {
+            // Builds check ever new texts, whereas serializers repeat their requests.
+            if route.about.rule == Rule::Subject(Action::CheckCompatibility) && !cache.entries.admits_one_off(&key) {
+                return self.run(routed, parts, body, registry, caller).await;
+            }
+            return run().await;
+        };
         let media_type = super::media_type_for(route, parts, body)?;
         let outcome = match Box::pin(self.confirm(&cached, registry.store(), caller.as_ref(), parts)).await {
             Ok(true) => return Ok(cached.reply.clone().media_type(media_type)),
@@ -214,7 +212,7 @@ impl HttpService {
             }
             // A failure of the table says nothing about the response, but a refusal does.
             Ok(_) | Err(Failure::Registry(RegistryError::Store(_))) => {}
-            Err(_) => cache.remove(&key),
+            Err(_) => cache.entries.remove(&key),
         }
         outcome
     }
@@ -270,10 +268,18 @@ impl HttpService {
             let last_good = basis.map(|basis| LastGood::new(basis, routed, body, began));
             cache.insert(
                 key,
-                CachedResponse { reply, dependencies, last_good, checks, route, params: routed.params.clone(), accept },
+                CachedResponse {
+                    reply,
+                    dependencies,
+                    last_good,
+                    checks,
+                    route,
+                    subject: subject_of(&routed.params).map(Box::from),
+                    accept,
+                },
             );
         } else {
-            cache.remove(key);
+            cache.entries.remove(key);
         }
         Ok(reply)
     }

@@ -4,7 +4,7 @@ use super::Telemetry;
 use super::trace_context::SpanIds;
 use super::traces::Span;
 use crate::gate::Caller;
-use crate::protocol::path::Params;
+use crate::protocol::path::{Params, subject_of};
 use crate::protocol::request_id;
 use bytes::Bytes;
 use http::{HeaderMap, Method, Response};
@@ -50,12 +50,16 @@ impl Telemetry {
 
 impl Watch<'_> {
     pub(crate) fn routed(&self, operation: &'static str, pattern: &'static str, params: &Params) {
+        self.routed_to_subject(operation, pattern, subject_of(params));
+    }
+
+    pub(crate) fn routed_to_subject(&self, operation: &'static str, pattern: &'static str, subject: Option<&str>) {
         if self.began.is_none() {
             return;
         }
         self.route.get_or_init(|| (operation, pattern));
         if let Some(details) = &self.details
-            && let Some((_, subject)) = params.iter().find(|(name, _)| *name == "subject")
+            && let Some(subject) = subject
         {
             details.subject.get_or_init(|| subject[..subject.floor_char_boundary(SUBJECT_BYTES)].to_owned());
         }

@@ -210,6 +210,8 @@ impl Store {
             if matches!(kind, ResponseKind::Content | ResponseKind::Latest)
                 && cache_validator.obeys(CacheRule::HeadUnchanged)
             {
+                // Mostly there is one head, and a plain push would make room for four in every cached response.
+                dependencies.heads.reserve_exact(1);
                 dependencies.heads.push((subject, revision?));
             }
         }

@@ -4,6 +4,7 @@
 #![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a test fails by panicking, and prints its figures")]
 
 mod budget;
+mod capacity;
 mod responses;
 mod shared_read;
 mod staleness;

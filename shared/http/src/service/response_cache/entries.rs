@@ -1,0 +1,89 @@
+//! Which responses get room in the cache.
+//!
+//! Small responses may fill all of it. Large ones, such as lists, take up to half of it away from them, but only as they arrive.
+
+use registrar_store::{ByteCache, Doorkeeper};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Mutex, PoisonError};
+use xxhash_rust::xxh3::xxh3_64;
+
+/// The cache counts as nearly empty below one of this many parts, and the bound of small responses moves by such parts.
+const PARTS: usize = 64;
+
+/// Values by the bytes of their requests.
+pub(super) struct CacheEntries<V> {
+    small: ByteCache<Box<[u8]>, V>,
+    large: ByteCache<Box<[u8]>, V>,
+    /// The bound of both together.
+    bytes: usize,
+    /// The present bound of `small`.
+    small_bytes: Mutex<usize>,
+    is_nearly_empty: AtomicBool,
+    doorkeeper: Doorkeeper,
+}
+
+impl<V: Clone> CacheEntries<V> {
+    pub(super) fn new(bytes: usize) -> Self {
+        Self {
+            small: ByteCache::new(bytes),
+            large: ByteCache::of_large_values(bytes / 2),
+            bytes,
+            small_bytes: Mutex::new(bytes),
+            is_nearly_empty: AtomicBool::new(true),
+            doorkeeper: Doorkeeper::default(),
+        }
+    }
+
+    pub(super) fn get_small(&self, key: &[u8]) -> Option<V> {
+        self.small.get(key)
+    }
+
+    pub(super) fn get(&self, key: &[u8]) -> Option<V> {
+        self.small.get(key).or_else(|| self.large.get(key))
+    }
+
+    pub(super) fn any(&self, test: impl Fn(&V) -> bool) -> bool {
+        self.small.any(&test) || self.large.any(&test)
+    }
+
+    /// Whether to cache a kind of request that seldom comes again: only if it has come again, or can displace nothing.
+    pub(super) fn admits_one_off(&self, key: &[u8]) -> bool {
+        self.is_nearly_empty.load(Relaxed) || self.doorkeeper.record(xxh3_64(key).to_le_bytes())
+    }
+
+    /// `bytes` is what the value has on the heap.
+    pub(super) fn insert(&self, key: &[u8], value: V, bytes: usize, is_large: bool) {
+        if is_large {
+            self.small.remove(key);
+            self.large.insert(key.into(), value, key.len() + bytes);
+            self.resize_small();
+        } else {
+            self.remove_large(key);
+            self.small.insert(key.into(), value, key.len() + bytes);
+        }
+        if self.is_nearly_empty.load(Relaxed) && self.small.bytes() + self.large.bytes() > self.bytes / PARTS {
+            self.is_nearly_empty.store(false, Relaxed);
+        }
+    }
+
+    pub(super) fn remove(&self, key: &[u8]) {
+        self.small.remove(key);
+        self.remove_large(key);
+    }
+
+    fn remove_large(&self, key: &[u8]) {
+        if self.large.get(key).is_some() {
+            self.large.remove(key);
+            self.resize_small();
+        }
+    }
+
+    fn resize_small(&self) {
+        let mut bound = self.small_bytes.lock().unwrap_or_else(PoisonError::into_inner);
+        let left = self.bytes.saturating_sub(self.large.bytes().next_multiple_of(self.bytes.div_ceil(PARTS)));
+        if *bound != left {
+            *bound = left;
+            self.small.resize(left);
+        }
+    }
+}

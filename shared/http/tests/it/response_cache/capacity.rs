@@ -1,0 +1,76 @@
+//! How many responses fit, and which ones stay.
+
+use crate::response_cache::{OWNER, Scene, options, request, send};
+use registrar_harness::TestTable;
+use registrar_harness::schemas::{record_of, register};
+use registrar_store::SETTLING;
+use serde_json::json;
+
+/// The cache is so small that it is not split by a random hash, so every run evicts the same entries. It is to 50 responses what
+/// the default of 48 MB is to 20,000.
+const CACHE_BYTES: usize = 120_000;
+const SUBJECTS: usize = 70;
+
+async fn scene(bytes: usize) -> Scene {
+    let mut options = options();
+    options.response_cache.bytes = bytes;
+    let scene = Scene::new(TestTable::Embedded, options).await;
+    for number in 0..SUBJECTS {
+        register(&scene.at.registry, &format!("t{number}"), record_of(440, number)).await.unwrap();
+    }
+    scene
+}
+
+/// Requests for responses of about 600 bytes. Each `set` has other keys.
+fn latest_versions(set: usize) -> Vec<String> {
+    (0..SUBJECTS).map(|number| format!("GET /subjects/t{number}/versions/latest?set={set}")).collect()
+}
+
+/// Sends all requests `passes` times, and returns how many the cache answered in the last pass.
+async fn count_hits(scene: &Scene, lines: &[String], passes: usize) -> usize {
+    let mut hits = 0;
+    for _ in 0..passes {
+        scene.clock.advance(SETTLING);
+        hits = 0;
+        for line in lines {
+            scene.at.meter.take();
+            assert_eq!(send(&scene.keeper, request(OWNER, line)).await.status(), 200, "{line}");
+            hits += usize::from(scene.at.meter.take().total_calls() == 1);
+        }
+    }
+    hits
+}
+
+#[tokio::test]
+async fn small_responses_may_fill_the_cache_and_checks_that_come_once_evict_none() {
+    let scene = scene(CACHE_BYTES).await;
+    let check = |number| {
+        format!("POST /compatibility/subjects/t0/versions/latest {}", json!({"schema": record_of(440, number)}))
+    };
+    let checks: Vec<_> = (100..500).map(check).collect();
+    count_hits(&scene, &checks[..1], 1).await;
+    assert_eq!(count_hits(&scene, &checks[1..200], 1).await, 0);
+    assert_eq!(count_hits(&scene, &latest_versions(0), 3).await, SUBJECTS);
+    assert_eq!(count_hits(&scene, &checks[200..], 1).await, 0);
+    assert_eq!(count_hits(&scene, &latest_versions(0), 1).await, SUBJECTS);
+    assert_eq!(count_hits(&scene, &checks[399..], 2).await, 1, "a check that comes again is cached");
+}
+
+#[tokio::test]
+async fn responses_that_nobody_asks_for_make_room_for_new_ones() {
+    let scene = scene(CACHE_BYTES).await;
+    let earlier = [latest_versions(0), latest_versions(1), latest_versions(2)].concat();
+    assert!(count_hits(&scene, &earlier, 3).await < CACHE_BYTES / 1_000, "the cache keeps its bound");
+    assert_eq!(count_hits(&scene, &latest_versions(3)[..30], 6).await, 30);
+}
+
+#[tokio::test]
+async fn large_responses_take_their_room_from_small_ones() {
+    let scene = scene(5 * CACHE_BYTES).await;
+    register(&scene.at.registry, "large", record_of(40_000, 1)).await.unwrap();
+    let small: Vec<_> = (0..5).flat_map(latest_versions).collect();
+    let large: Vec<_> = (0..3).map(|set| format!("GET /subjects/large/versions/latest?set={set}")).collect();
+    count_hits(&scene, &small, 2).await;
+    assert_eq!(count_hits(&scene, &large, 3).await, large.len());
+    assert!(count_hits(&scene, &small, 1).await < small.len(), "together they exceed the bound");
+}

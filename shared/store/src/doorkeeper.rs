@@ -1,0 +1,41 @@
+//! Admission to a cache: tells keys that come again from those that come once.
+
+use std::fmt;
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+
+/// They take 256 KB.
+const BUCKETS: usize = 16_384;
+/// The hashes in a bucket. With one, two keys that alternate would never be admitted.
+const WAYS: usize = 4;
+
+/// Remembers some ten thousand recent hashes. It may err either way, which only changes when something is cached.
+pub struct Doorkeeper(Box<[[AtomicU32; WAYS]]>);
+
+impl Doorkeeper {
+    /// Records a hash, and returns whether it was there already.
+    pub fn record(&self, hash: [u8; 8]) -> bool {
+        let [low, high, _, _, tag @ ..] = hash;
+        let mut tag = u32::from_le_bytes(tag);
+        let bucket = &self.0[usize::from(u16::from_le_bytes([low, high])) % BUCKETS];
+        let position = bucket.iter().position(|slot| slot.load(Relaxed) == tag);
+        if position != Some(0) {
+            // The hash moves to the front, so the least recently seen one drops out.
+            for slot in &bucket[..=position.unwrap_or(WAYS - 1)] {
+                tag = slot.swap(tag, Relaxed);
+            }
+        }
+        position.is_some()
+    }
+}
+
+impl Default for Doorkeeper {
+    fn default() -> Self {
+        Self((0..BUCKETS).map(|_| [const { AtomicU32::new(0) }; WAYS]).collect())
+    }
+}
+
+impl fmt::Debug for Doorkeeper {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Doorkeeper")
+    }
+}
