@@ -85,11 +85,7 @@ impl Registry {
                 let row = fetched.version(subject, number)?.filter(|row| row.is_live(&state.head));
                 Ok((state, row))
             }
-            VersionSpec::Latest => {
-                let state = self.subject_state(subject).await?;
-                let row = if state.head.live == 0 { None } else { self.latest_row(subject).await? };
-                Ok((state, row))
-            }
+            VersionSpec::Latest => self.state_and_latest_row(subject).await,
         }
     }
 

@@ -1,6 +1,7 @@
 //! The latest version of a subject: the highest live one that is not disabled.
 
 use super::AT_A_TIME;
+use crate::protocol::SubjectState;
 use crate::retry::Stop;
 use crate::{MODERATE_BYTES, Registry, RegistryError, VersionOptions, VersionedSchema};
 use futures_util::future::try_join;
@@ -21,6 +22,17 @@ impl Registry {
     /// version is live and no other writer commits during the read.
     pub(crate) async fn latest_row(&self, subject: &Subject) -> Result<Option<VersionRow>, RegistryError> {
         Ok(self.latest(subject).await?.row)
+    }
+
+    /// As [`Registry::latest_row`], with the state of the subject from the same round trip.
+    pub(crate) async fn state_and_latest_row(
+        &self,
+        subject: &Subject,
+    ) -> Result<(SubjectState, Option<VersionRow>), RegistryError> {
+        let highest = async { Ok(self.store.highest_version(subject).await?) };
+        let (state, highest) = try_join(pin!(self.subject_state(subject)), pin!(highest)).await?;
+        let latest = self.latest_after(subject, state.head.clone(), highest).await?;
+        Ok((state, latest.row))
     }
 
     pub(super) async fn latest(&self, subject: &Subject) -> Result<Latest, RegistryError> {

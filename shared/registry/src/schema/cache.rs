@@ -1,12 +1,13 @@
 //! Work on schema texts that repeats: parsing, validating, hashing, comparing.
 //!
 //! Each result follows from its input alone and is kept under the SHA-256 of that input. So no write, of this process or another,
-//! can make it untrue. Refusals are not kept.
+//! can make it untrue. Refusals are not kept, and neither are the results for a text that comes for the first time: most texts that
+//! builds check never come again.
 
 use crate::LIGHT_BYTES;
 use registrar_formats::{NamedText, Schema, SchemaError, Strictness, parse_once, source_hash};
 use registrar_model::{Level, Policy, SchemaContent, Sha256Hash};
-use registrar_store::{ByteCache, ContentKeys};
+use registrar_store::{ByteCache, ContentKeys, Doorkeeper};
 use std::sync::{Arc, OnceLock};
 
 /// The results, bounded in bytes.
@@ -19,6 +20,7 @@ pub(crate) struct SchemaCache {
     trees: ByteCache<FormKey, Schema>,
     /// The steps of comparisons that found no difference.
     pub(crate) compatible: ByteCache<Comparison, u64>,
+    doorkeeper: Doorkeeper,
 }
 
 type FormKey = (Sha256Hash, Strictness, bool);
@@ -27,12 +29,13 @@ type Comparison = (FormKey, FormKey, Level, Policy);
 
 impl SchemaCache {
     pub(crate) fn new(bytes: usize) -> Self {
-        let eighths = |count| bytes / 8 * count;
+        let sixteenths = |count| bytes / 16 * count;
         Self {
-            canonical: ByteCache::new(eighths(4)),
-            valid: ByteCache::new(eighths(1)),
-            trees: ByteCache::new(eighths(2)),
-            compatible: ByteCache::new(eighths(1)),
+            canonical: ByteCache::new(sixteenths(7)),
+            valid: ByteCache::new(sixteenths(1)),
+            trees: ByteCache::new(sixteenths(7)),
+            compatible: ByteCache::new(sixteenths(1)),
+            doorkeeper: Doorkeeper::default(),
         }
     }
 }
@@ -52,7 +55,7 @@ pub(crate) struct Source {
     /// With the text as it was given.
     pub(super) content: SchemaContent,
     pub(super) referenced: Vec<NamedText>,
-    /// `None` for long texts, of which nothing is kept.
+    /// `None` for long texts and those that are new to the process, of which nothing is kept.
     hash: Option<Sha256Hash>,
     cache: Arc<SchemaCache>,
 }
@@ -60,7 +63,11 @@ pub(crate) struct Source {
 impl Source {
     pub(super) fn new(content: SchemaContent, referenced: Vec<NamedText>, cache: Arc<SchemaCache>) -> Arc<Self> {
         let mut source = Self { content, referenced, hash: None, cache };
-        source.hash = (source.bytes() <= LIGHT_BYTES).then(|| source_hash(&source.content, &source.referenced));
+        if source.bytes() <= LIGHT_BYTES {
+            let hash = source_hash(&source.content, &source.referenced);
+            let is_repeated = hash.0.first_chunk().is_some_and(|start| source.cache.doorkeeper.record(*start));
+            source.hash = is_repeated.then_some(hash);
+        }
         Arc::new(source)
     }
 
@@ -111,7 +118,7 @@ impl Form {
         self.source.bytes()
     }
 
-    /// The key of a comparison with an older form; `None` if either is too long to be kept.
+    /// The key of a comparison with an older form; `None` if either is not kept.
     pub(crate) fn comparison(&self, old: &Self, level: Level, policy: Policy) -> Option<Comparison> {
         Some((self.key()?, old.key()?, level, policy))
     }

@@ -153,7 +153,7 @@ async fn registrations(table: TestTable) -> Vec<Row> {
     }
     let name = subject("s");
     let check = registry.check_one(&name, VersionSpec::Latest, request(text(3)), CheckOptions::default());
-    let verdict = bench.row("compatibility check against latest", budget(2, 4.0, 0.0), check).await.unwrap();
+    let verdict = bench.row("compatibility check against latest", budget(1, 3.0, 0.0), check).await.unwrap();
     assert!(verdict.is_compatible);
     let check = registry.check_all(&name, request(text(3)), CheckOptions::default());
     let verdict = bench.row("compatibility check against all that BACKWARD asks for", budget(2, 4.0, 0.0), check).await;
