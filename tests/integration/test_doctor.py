@@ -13,7 +13,8 @@ from serve.http_client import Http
 from serve.receiver import Receiver
 from serve.stub import Response, forward
 
-WRITES = ["write latency", "read-your-writes", "encoded subjects", "large schema", "gzip", "concurrency", "clean-up"]
+WRITES = ["write latency", "read-your-writes", "encoded subjects", "large schema", "gzip", "concurrency", "lookup", "compatibility", "deletion",
+          "web UI", "web UI forms", "clean-up"]
 
 
 @pytest.fixture
@@ -47,7 +48,7 @@ def test_by_default_it_only_reads(serve, doctor, stub):
 def test_it_removes_what_it_writes(is_table, serve, doctor, request):
     server = serve("--table", "doctor", "--create-table", "--endpoint", request.getfixturevalue("dynamodb")) if is_table else serve()
     status, checks = doctor(server.url, "--write")
-    assert (status, statuses(checks, "ok")[-len(WRITES):]) == (0, WRITES), checks
+    assert (status, [name for name in statuses(checks, "ok") if name in WRITES]) == (0, WRITES), checks
     assert is_empty(server)
 
 
@@ -64,7 +65,8 @@ def test_tls_credentials_and_roles(serve, doctor, registrar, tmp_path):
     status, checks = doctor(url, "--ca-file", "ca.pem", "--write", env=keys["developer"])
     assert (status, statuses(checks, "failed")) == (5, ["writes"]) and "may read, register;" in checks["permissions"]["detail"]
     status, checks = doctor(url, "--ca-file", "ca.pem", "--write", env=keys["operator"])
-    assert (status, statuses(checks, "ok")) == (0, list(checks)), checks
+    assert (status, statuses(checks, "left out", "warning")) == (0, ["codecs", "web UI forms", "revocation", "feed", "idle"]), checks
+    assert "only an administrator" in checks["revocation"]["detail"]
 
 
 @pytest.mark.parametrize(("status", "body", "cause", "exit_status"), [
@@ -117,16 +119,16 @@ def test_a_first_key_names_the_folder_that_it_creates(registrar):
 
 @pytest.mark.parametrize("language", ["JSON", "PROTOBUF"])
 def test_it_writes_a_language_that_the_registry_accepts(language, serve, doctor):
-    server = serve(env={"REGISTRAR_SCHEMA_TYPES": language})
+    server = serve(env={"REGISTRAR_SCHEMA_TYPES": language, "REGISTRAR_CODECS": "true"})
     status, checks = doctor(server.url, "--write")
-    assert (status, statuses(checks, "ok")[-len(WRITES):]) == (0, WRITES) and is_empty(server), checks
+    assert (status, [name for name in statuses(checks, "ok") if name in WRITES]) == (0, WRITES) and is_empty(server), checks
 
 
 def test_a_size_limit_that_the_operator_has_chosen_is_no_failure(serve, doctor, registrar):
     server = serve()
     assert registrar("rules", "add", "--preset", "production", "--url", server.url).returncode == 0
     status, checks = doctor(server.url, "--write")
-    assert (status, statuses(checks, "left out")[-1]) == (0, "large schema") and is_empty(server), checks
+    assert (status, checks["large schema"]["status"]) == (0, "left out") and is_empty(server), checks
 
 
 def test_a_closed_port(doctor):
@@ -182,7 +184,7 @@ def test_a_front_with_a_cache(serve, doctor, stub):
 
     def cached(request):
         response = forward(server.url, request)
-        return cache.setdefault(request.path, response) if request.path.endswith("/latest") else response
+        return cache.setdefault(request.path, response) if request.method == "GET" and request.path.endswith("/latest") else response
 
     status, checks = doctor(stub(cached).url, "--write")
     assert (status, statuses(checks, "failed")) == (3, ["read-your-writes"]) and is_empty(server)

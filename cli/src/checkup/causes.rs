@@ -35,7 +35,7 @@ const OF_FRONT: [(&str, &str); 7] = [
     ("not authorized", "the role or the firewall: IAM does not allow this caller to invoke the API from this address"),
     (
         "missing authentication token",
-        "the gateway: the URL lacks its stage, or the API needs AWS signatures, which sigv4_service turns on",
+        "the gateway: the URL lacks its stage, a route is missing, or the API needs AWS signatures, which sigv4_service turns on",
     ),
 ];
 
@@ -80,7 +80,7 @@ pub(super) fn refused(response: &Response<Bytes>) -> Problem {
     // The query of a sign-in page may hold a secret.
     let said = location.and_then(|location| location.to_str().ok()?.split(['?', '#']).next()).unwrap_or(message);
     let seen = format!("{status}: {}", said.chars().take(QUOTED).collect::<String>());
-    Problem { kind: ErrorKind::Refused { status, code }, seen, cause, body: error }
+    Problem { kind: ErrorKind::Refused { status, code }, seen, cause, body: error, function: None }
 }
 
 /// The templates give API Gateway's own errors the registry's form, with the status as the code. A registry never uses the codes 502
@@ -98,7 +98,7 @@ fn find(causes: &[(&str, &'static str)], message: &str) -> Option<&'static str> 
 fn of_registry(status: u16, code: Option<ErrorCode>) -> &'static str {
     match (status, code) {
         (401, _) => {
-            "the credentials: there are none, or the key is revoked or from another registry; `registrar keys create` with --data or --table makes one"
+            "the credentials: there are none, or the key is revoked or from another registry; `registrar keys create` with --data or --table makes one; a stack that was deleted and deployed again needs ExistingTable"
         }
         (403, _) => "the role: the principal lacks a permission; `registrar auth explain` says which",
         (_, Some(ErrorCode::Denied)) | (405, _) => {

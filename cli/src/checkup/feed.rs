@@ -1,5 +1,6 @@
 //! The way of a registration into the feed, and past each webhook.
 
+use super::function::StackFunction;
 use super::probe::Probe;
 use super::report::{Outcome, Problem, Report};
 use registrar_api::{ErrorCode, Webhook};
@@ -7,9 +8,8 @@ use registrar_client::calls;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-const PAUSE: Duration = Duration::from_millis(250);
-const NO_WORKER: &str =
-    "the function for changes: the table's stream does not invoke it, or its role may not write; see its log";
+pub(super) const PAUSE: Duration = Duration::from_millis(250);
+const NO_WORKER: &str = "the function for changes: the table's stream does not invoke it, it cannot start, or its role may not write; see its log";
 
 /// Returns the end of the feed; `None` if the registry has no feed, or it is off.
 pub(super) async fn end(probe: &Probe<'_>) -> Result<Option<String>, Problem> {
@@ -36,7 +36,8 @@ async fn arrival(probe: &Probe<'_>, mut cursor: String, subject: &str, patience:
             return Ok(Outcome::Passed("a registration has arrived in the feed".to_owned()));
         }
         if began.elapsed() >= patience {
-            return Err(Problem::wrong(format!("a registration is not in the feed after {patience:?}"), NO_WORKER));
+            let seen = format!("a registration is not in the feed after {patience:?}");
+            return Err(Problem::wrong(seen, NO_WORKER).in_function(StackFunction::Changes));
         }
         cursor = page.cursor;
         sleep(PAUSE).await;

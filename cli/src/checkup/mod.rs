@@ -3,24 +3,37 @@
 mod burst;
 mod causes;
 mod feed;
+mod formats;
+mod function;
+mod idle;
+mod invalidation;
+mod lookups;
 mod probe;
 mod reading;
+mod refusals;
 mod report;
 mod sample;
+mod scratch;
+mod web_ui;
 mod writing;
 
 pub(crate) use burst::Burst;
+pub(crate) use idle::Idle;
 pub(crate) use report::{Outcome, Report};
 
+use crate::client::Destination;
 use probe::Probe;
 use registrar_client::RegistryClient;
 use std::time::Duration;
 
 /// The checks beyond single reads.
 pub(crate) struct Extras {
+    /// For a second client, with the scratch key.
+    pub(crate) destination: Destination,
     pub(crate) may_write: bool,
-    /// How long a change may take to reach the feed.
+    /// How long a change may take to reach the feed, and a refusal the table.
     pub(crate) patience: Duration,
+    pub(crate) idle: Option<Idle>,
     pub(crate) burst: Option<Burst>,
 }
 
@@ -37,9 +50,12 @@ pub(crate) async fn run(client: &RegistryClient, addresses: &[RegistryClient], e
         return report;
     }
     if extras.may_write {
-        Box::pin(writing::check(&probe, extras.patience, &mut report)).await;
+        Box::pin(writing::check(&probe, &extras, &mut report)).await;
     } else {
         report.note("writes", Outcome::LeftOut("--write checks them in a scratch context".to_owned()));
+        if let Some(idle) = &extras.idle {
+            report.add("idle", idle.check(&probe).await);
+        }
     }
     // Last, because it may use up what the gateway allows.
     if let Some(burst) = extras.burst {

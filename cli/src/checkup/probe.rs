@@ -1,6 +1,7 @@
 //! The calls of a check, whose failures come with their likely cause.
 
 use super::causes::{NO_REGISTRY, refused, unanswered};
+use super::function::StackFunction;
 use super::report::Problem;
 use bytes::Bytes;
 use http::{Request, Response};
@@ -64,7 +65,15 @@ impl<'a> Probe<'a> {
         }
     }
 
+    /// A registry that does not explain permissions denies nothing in advance.
+    pub(super) async fn is_denied(&self, action: Action, resource: &str) -> Result<bool, Problem> {
+        Ok(matches!(self.permissions(action, resource).await?, Permissions::Judged(verdict) if !verdict.allowed))
+    }
+
     pub(super) fn read<T: DeserializeOwned>(&self, call: &Call<T>, response: &Response<Bytes>) -> Result<T, Problem> {
+        if response.status().is_server_error() {
+            return Err(refused(response).in_function(StackFunction::serving(&call.method, &call.path)));
+        }
         if !response.status().is_success() {
             return Err(refused(response));
         }

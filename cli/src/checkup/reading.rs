@@ -22,7 +22,7 @@ const PERMISSIONS: [(Action, &str); 4] = [
 const ANY_SUBJECT: &str = "registrar-doctor";
 
 /// The principal of a request without credentials, and in the mode report-only of one with wrong credentials.
-const ANONYMOUS: &str = "anonymous";
+pub(super) const ANONYMOUS: &str = "anonymous";
 
 /// Every registry has this call, and it needs the storage and the credentials.
 pub(super) fn cheapest() -> Call<Vec<String>> {

@@ -1,5 +1,6 @@
 //! The outcome of each check.
 
+use super::function::StackFunction;
 use crate::failure::{Exit, Failure};
 use crate::output::{plain, table};
 use registrar_api::{ErrorBody, ErrorCode};
@@ -14,6 +15,8 @@ pub(crate) struct Problem {
     pub(super) cause: &'static str,
     /// The error of the response, if the registry itself has written it.
     pub(super) body: Option<ErrorBody>,
+    /// The function that has failed, if the registry runs on Lambda.
+    pub(super) function: Option<StackFunction>,
 }
 
 impl Problem {
@@ -23,7 +26,18 @@ impl Problem {
     }
 
     pub(super) fn new(error: Error, cause: &'static str) -> Self {
-        Self { kind: error.kind, seen: error.message, cause, body: None }
+        Self { kind: error.kind, seen: error.message, cause, body: None, function: None }
+    }
+
+    pub(super) fn in_function(self, function: StackFunction) -> Self {
+        Self { function: Some(function), ..self }
+    }
+
+    fn likely_cause(&self) -> String {
+        match self.function {
+            Some(function) => format!("{}; in a stack on AWS, look at {}", self.cause, function.description()),
+            None => self.cause.to_owned(),
+        }
     }
 
     pub(super) fn error(&self) -> Error {
@@ -92,19 +106,23 @@ impl Report {
         for check in &self.checks {
             let (status, detail, cause) = check.outcome.parts();
             rows.push([status.to_owned(), check.name.to_owned(), plain(&detail.into())]);
-            rows.extend(cause.map(|cause| [String::new(), "likely cause".to_owned(), cause.to_owned()]));
+            rows.extend(cause.map(|cause| [String::new(), "likely cause".to_owned(), cause]));
         }
         table(&rows)
     }
 }
 
 impl Outcome {
-    fn parts(&self) -> (&'static str, &str, Option<&'static str>) {
+    pub(super) fn left_out(why: &str) -> Self {
+        Self::LeftOut(why.to_owned())
+    }
+
+    fn parts(&self) -> (&'static str, &str, Option<String>) {
         match self {
             Self::Passed(detail) => ("ok", detail, None),
             Self::Warning(detail) => ("warning", detail, None),
             Self::LeftOut(detail) => ("left out", detail, None),
-            Self::Failed(problem) => ("failed", &problem.seen, Some(problem.cause)),
+            Self::Failed(problem) => ("failed", &problem.seen, Some(problem.likely_cause())),
         }
     }
 }

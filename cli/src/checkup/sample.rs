@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 const FIELD_DOC: &str = "Only for a check";
 
 /// The language of the schemas.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Sample {
     Avro,
     Json,
@@ -13,13 +13,13 @@ pub(super) enum Sample {
 }
 
 impl Sample {
-    /// Chooses among the languages that the registry accepts. If it names none of them, its refusal of Avro says why.
-    pub(super) fn among(accepted: &[String]) -> Self {
+    /// Returns the languages that the registry accepts.
+    pub(super) fn among(accepted: &[String]) -> Vec<Self> {
         let is_accepted = |sample: &Self| accepted.iter().any(|name| name == sample.language());
-        [Self::Avro, Self::Json, Self::Protobuf].into_iter().find(is_accepted).unwrap_or(Self::Avro)
+        [Self::Avro, Self::Json, Self::Protobuf].into_iter().filter(is_accepted).collect()
     }
 
-    fn language(self) -> &'static str {
+    pub(super) fn language(self) -> &'static str {
         match self {
             Self::Avro => "AVRO",
             Self::Json => "JSON",
@@ -29,10 +29,52 @@ impl Sample {
 
     /// Returns the body of a registration. `doc` must need no escapes. The names satisfy the preset `production` of content rules.
     pub(super) fn request(self, doc: &str) -> Value {
+        let integer = match self {
+            Self::Avro => "long",
+            Self::Json => "integer",
+            Self::Protobuf => "int64",
+        };
+        self.request_with_type(doc, integer)
+    }
+
+    /// Returns a schema that can read the data of no other sample.
+    pub(super) fn incompatible_request(self) -> Value {
+        self.request_with_type("incompatible", "string")
+    }
+
+    /// Returns a schema with a field whose type is the sample in the first version of `subject`.
+    pub(super) fn referrer_request(self, subject: &str) -> Value {
+        let (name, schema) = match self {
+            Self::Avro => {
+                let fields = [("id", "long"), ("timestamp", "long"), ("doctor", "registrar.Doctor")]
+                    .map(|(name, field_type)| json!({"name": name, "type": field_type, "doc": FIELD_DOC}));
+                let record = json!({"type": "record", "name": "Visit", "namespace": "registrar", "doc": FIELD_DOC, "fields": fields});
+                ("registrar.Doctor", record.to_string())
+            }
+            Self::Json => {
+                let field = json!({"type": "integer", "description": FIELD_DOC});
+                let doctor = json!({"$ref": "doctor.json", "description": FIELD_DOC});
+                let fields = json!({"id": field, "timestamp": field, "doctor": doctor});
+                let object =
+                    json!({"title": "Visit", "description": FIELD_DOC, "type": "object", "properties": fields});
+                ("doctor.json", object.to_string())
+            }
+            Self::Protobuf => {
+                let file = "syntax = \"proto3\"; package registrar; import \"doctor.proto\"; \
+                            message Visit { int64 id = 1; int64 timestamp = 2; Doctor doctor = 3; }";
+                ("doctor.proto", file.to_owned())
+            }
+        };
+        let reference = json!({"name": name, "subject": subject, "version": 1});
+        json!({"schemaType": self.language(), "schema": schema, "references": [reference]})
+    }
+
+    fn request_with_type(self, doc: &str, field_type: &str) -> Value {
         let schema = match self {
             Self::Avro => {
-                let mut fields =
-                    ["id", "timestamp"].map(|name| json!({"name": name, "type": "long", "doc": FIELD_DOC})).to_vec();
+                let mut fields = ["id", "timestamp"]
+                    .map(|name| json!({"name": name, "type": field_type, "doc": FIELD_DOC}))
+                    .to_vec();
                 // A registry may ignore `doc` when it compares schemas, but not the name of a field.
                 let mark = doc.bytes().fold(0_u64, |hash, byte| hash.wrapping_mul(257).wrapping_add(byte.into()));
                 fields.push(json!({"name": format!("mark{mark:x}"), "type": "long", "default": 0, "doc": FIELD_DOC}));
@@ -40,14 +82,14 @@ impl Sample {
                     .to_string()
             }
             Self::Json => {
-                let field = json!({"type": "integer", "description": FIELD_DOC});
+                let field = json!({"type": field_type, "description": FIELD_DOC});
                 let fields = json!({"id": field, "timestamp": field});
                 json!({"title": "Doctor", "description": doc, "type": "object", "properties": fields}).to_string()
             }
             // A registry drops comments, but keeps options.
             Self::Protobuf => format!(
                 "syntax = \"proto3\"; package registrar; option objc_class_prefix = \"{doc}\"; \
-                 message Doctor {{ int64 id = 1; int64 timestamp = 2; }}"
+                 message Doctor {{ {field_type} id = 1; {field_type} timestamp = 2; }}"
             ),
         };
         json!({"schemaType": self.language(), "schema": schema})

@@ -1,45 +1,32 @@
 //! The checks that register schemas, in a context of their own that is removed afterwards.
 
 use super::causes::{FRONT_DECODES, refused};
-use super::feed;
-use super::probe::{Permissions, Probe, millis};
+use super::probe::{Probe, millis};
 use super::report::{Outcome, Problem, Report};
-use super::sample::{Sample, has_doc};
+use super::sample::has_doc;
+use super::scratch::{Scratch, ScratchKey};
+use super::{Extras, feed, formats, invalidation, lookups, refusals, web_ui};
 use bytes::Bytes;
 use flate2::read::GzDecoder;
 use futures_util::future::join_all;
 use http::Request;
 use http::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING};
-use registrar_access::Action;
-use registrar_api::{ErrorCode, RegisterSchemaResponse};
+use registrar_api::ErrorCode;
 use registrar_client::{ErrorKind, calls};
 use registrar_server::Signals;
 use std::collections::BTreeSet;
 use std::io::Read;
-use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 /// More than one item of DynamoDB holds even after compression, and less than a load balancer lets through in base64.
 const LARGE_BYTES: usize = 650_000;
 const WRITERS: usize = 8;
 const ROUNDS: usize = 5;
-const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a replica or a second registry serves some of the requests, or \
+pub(super) const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a replica or a second registry serves some of the requests, or \
      REGISTRAR_MAX_STALENESS_SECONDS allows old responses";
-const FRONT_RECODES: &str = "the gateway: it changes bodies; a REST API needs the binary media type */*";
-const FRONT_KEEPS: &str = "the gateway: it caches lists, or does not pass a DELETE or its query on";
-const ROLE: &str =
-    "the role: --write needs the role operator on the whole registry, so that it can remove what it writes";
+pub(super) const FRONT_RECODES: &str = "the gateway: it changes bodies; a REST API needs the binary media type */*";
 
-struct Scratch<'a> {
-    probe: &'a Probe<'a>,
-    sample: Sample,
-    /// With its dot.
-    context: String,
-    /// The subjects for which a registration was sent.
-    subjects: Mutex<BTreeSet<String>>,
-}
-
-pub(super) async fn check(probe: &Probe<'_>, patience: Duration, report: &mut Report) {
+pub(super) async fn check(probe: &Probe<'_>, extras: &Extras, report: &mut Report) {
     let scratch = match Scratch::prepare(probe).await {
         Ok(scratch) => scratch,
         Err(problem) => {
@@ -55,7 +42,7 @@ pub(super) async fn check(probe: &Probe<'_>, patience: Duration, report: &mut Re
         }
     };
     let is_complete = tokio::select! {
-        () = Box::pin(scratch.check_all(patience, report)) => true,
+        () = Box::pin(scratch.check_all(extras, report)) => true,
         () = interrupted => false,
     };
     if !is_complete {
@@ -65,86 +52,60 @@ pub(super) async fn check(probe: &Probe<'_>, patience: Duration, report: &mut Re
         };
         report.note("writes", Outcome::Failed(problem));
     }
-    let removed = scratch.remove().await;
-    let left = |problem: Problem| Problem { seen: format!("{} is left: {}", scratch.context, problem.seen), ..problem };
-    report.add("clean-up", removed.map_err(left));
+    report.add("clean-up", scratch.remove().await);
 }
 
-impl<'a> Scratch<'a> {
-    async fn prepare(probe: &'a Probe<'a>) -> Result<Self, Problem> {
-        let context = format!(".doctor-{:012x}", fastrand::u64(..1 << 48));
-        let scratch = Self { probe, sample: Sample::Avro, context, subjects: Mutex::default() };
-        scratch.check_permissions().await?;
-        let accepted = probe.optional(calls::schema_types()).await?.unwrap_or_default();
-        Ok(Self { sample: Sample::among(&accepted), ..scratch })
-    }
-
-    /// Nothing is written that could not be removed.
-    async fn check_permissions(&self) -> Result<(), Problem> {
-        let (subject, context) = (self.named("any"), self.named(""));
-        for (action, resource) in [
-            (Action::RegisterSchema, &subject),
-            (Action::DeleteSubject, &subject),
-            (Action::DeletePermanently, &subject),
-            (Action::ChangeContext, &context),
-        ] {
-            if matches!(self.probe.permissions(action, resource).await?, Permissions::Judged(verdict) if !verdict.allowed)
-            {
-                let seen = format!("nothing is written, because the principal lacks {}", action.name());
-                return Err(Problem { kind: ErrorKind::Denied, ..Problem::wrong(seen, ROLE) });
-            }
-        }
-        Ok(())
-    }
-
-    async fn check_all(&self, patience: Duration, report: &mut Report) {
-        let cursor = feed::end(self.probe).await;
+impl Scratch<'_> {
+    async fn check_all(&self, extras: &Extras, report: &mut Report) {
         if !report.add("write latency", self.latency().await) {
-            report.note("the other checks", Outcome::LeftOut("they need a registration that succeeds".to_owned()));
+            report.note("the other checks", Outcome::left_out("they need a registration that succeeds"));
             return;
         }
+        // Not earlier, because the write function of a new stack turns the feed on when it first starts.
+        let cursor = feed::end(self.probe).await;
         report.add("read-your-writes", self.read_your_writes().await);
         report.add("encoded subjects", self.encoded_subjects().await);
         report.add("large schema", self.large_schema().await);
         report.add("gzip", self.gzip().await);
         report.add("concurrency", self.concurrency().await);
+        report.add("lookup", lookups::check_lookup(self).await);
+        report.add("compatibility", lookups::check_compatibility(self).await);
+        formats::check(self, report).await;
+        report.add("deletion", invalidation::check_deletion(self).await);
+        if self.is_registrar() {
+            Box::pin(self.check_extensions(extras, report)).await;
+        } else {
+            report.note(
+                "extensions",
+                Outcome::left_out("only a registrar has the codecs, refusals, web UI and API keys"),
+            );
+        }
         match cursor {
-            Ok(Some(cursor)) => feed::check(self.probe, cursor, &self.named("latency"), patience, report).await,
-            Ok(None) => {}
+            Ok(Some(cursor)) => feed::check(self.probe, cursor, &self.named("reads"), extras.patience, report).await,
+            Ok(None) => report.note("feed", Outcome::left_out("it is off (REGISTRAR_CHANGES; on AWS, Changes)")),
             Err(problem) if problem.error().is_denied() => {
-                report.note("feed", Outcome::LeftOut("the principal may not read it".to_owned()));
+                report.note("feed", Outcome::left_out("the principal may not read it"));
             }
             Err(problem) => report.note("feed", Outcome::Failed(problem)),
         }
-    }
-
-    fn named(&self, name: &str) -> String {
-        format!(":{}:{name}", self.context)
-    }
-
-    async fn register(&self, name: &str, doc: &str) -> Result<u32, Problem> {
-        self.subjects.lock().unwrap_or_else(PoisonError::into_inner).insert(self.named(name));
-        let call = calls::register(self.named(name), self.sample.request(doc));
-        let registered = self.probe.call(call.read_as::<RegisterSchemaResponse<'_>>().whole()).await?;
-        Ok(registered.typed.id)
-    }
-
-    /// Checks that the latest version and the schema with this id are what was registered.
-    async fn read_back(&self, name: &str, id: u32, doc: &str, cause: &'static str) -> Result<(), Problem> {
-        let subject = self.named(name);
-        let latest = self.probe.call(calls::version(&subject, "latest").whole()).await?.json;
-        let by_id = self.probe.call(calls::schema_by_id(id).with("subject", &subject).whole()).await?.json;
-        if latest["subject"] != subject.as_str()
-            || latest["id"] != id
-            || !has_doc(&latest, doc)
-            || !has_doc(&by_id, doc)
-        {
-            return Err(Problem::wrong(
-                format!("what is read from {subject} is not what was registered with id {id}"),
-                cause,
-            ));
+        // Before the clean-up, so that there are schemas to list.
+        if let Some(idle) = &extras.idle {
+            report.add("idle", idle.check(self.probe).await);
+        } else {
+            report.note("idle", Outcome::left_out("--idle 75 checks a read after idle connections have been closed"));
         }
-        Ok(())
+    }
+
+    /// Checks what registrar adds to Confluent's API.
+    async fn check_extensions(&self, extras: &Extras, report: &mut Report) {
+        report.add("codecs", formats::check_codecs(self).await);
+        report.add("refusals", refusals::check(self, extras.patience).await);
+        let key = self.create_key().await.unwrap_or_else(|problem| {
+            report.note("API key", Outcome::Failed(problem));
+            ScratchKey::Unavailable("it needs a temporary API key, whose creation has failed")
+        });
+        web_ui::check(self, &key, report).await;
+        report.add("revocation", invalidation::check_revocation(self, &key, &extras.destination).await);
     }
 
     async fn latency(&self) -> Result<Outcome, Problem> {
@@ -240,48 +201,5 @@ impl<'a> Scratch<'a> {
         Ok(Outcome::Passed(format!(
             "{WRITERS} writers got one id for one schema, and {WRITERS} versions for {WRITERS} schemas"
         )))
-    }
-
-    /// A registry that ignores the prefix lists other subjects too.
-    async fn listed(&self) -> Result<Vec<String>, Problem> {
-        self.probe.call(calls::subjects().with("subjectPrefix", self.named("")).flag("deleted", true)).await
-    }
-
-    async fn remove(&self) -> Result<Outcome, Problem> {
-        let mut subjects = self.subjects.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        // A front that changes names has made other subjects than those that were sent.
-        let listed = self.listed().await?;
-        let is_scratch = |subject: &String| subject.starts_with(&self.named(""));
-        if listed.iter().all(is_scratch) {
-            subjects = listed.into_iter().collect();
-        }
-        for subject in subjects {
-            for permanent in [false, true] {
-                match self.probe.call(calls::delete_subject(&subject).flag("permanent", permanent)).await {
-                    Err(problem)
-                        if !matches!(
-                            problem.code(),
-                            Some(ErrorCode::SubjectNotFound | ErrorCode::SubjectSoftDeleted)
-                        ) =>
-                    {
-                        return Err(problem);
-                    }
-                    _ => {}
-                }
-            }
-        }
-        if let Some(subject) = self.listed().await?.into_iter().find(is_scratch) {
-            return Err(Problem::wrong(format!("{subject} is still listed after its delete"), FRONT_KEEPS));
-        }
-        let contexts = self.probe.optional(calls::contexts()).await?.unwrap_or_default();
-        if contexts.contains(&self.context)
-            && self.probe.optional(calls::delete_context(&self.context)).await?.is_none()
-        {
-            return Ok(Outcome::Warning(format!(
-                "{} is empty, but this registry cannot delete a context",
-                self.context
-            )));
-        }
-        Ok(Outcome::Passed(format!("{} is removed; audit events and changes in a feed remain", self.context)))
     }
 }
