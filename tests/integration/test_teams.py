@@ -56,6 +56,12 @@ def test_the_settings_of_a_project_spare_its_copies(keys, tmp_path):
     assert "developer=shared/money.proto" in said(keys["orders"].run("push"), 5)
 
 
+def test_a_reader_is_warned_of_a_file_that_only_a_producer_has_registered(keys, tmp_path):
+    keys["admin"].register("shared/a", record("A", town=JAVA_STRING))
+    write(tmp_path, {"a.avsc": record("A", town="string"), "registrar.toml": '[[subjects]]\nfiles = "a.avsc"\nsubject = "shared/a"'})
+    assert "a lookup of a.avsc finds nothing" in said(keys["orders"].run("push", "a.avsc"))
+
+
 def test_an_overtaken_file_is_told_who_and_when(keys):
     said(keys["orders"].run("push"))
     keys["admin"].do("POST", "/subjects/orders-value/versions", proto('syntax = "proto3"; message Order {}'))
@@ -69,6 +75,8 @@ def test_the_strings_of_java_are_a_spelling(online, tmp_path, is_pushed_first):
     if is_pushed_first:
         said(online("push"))
     said(online("register", "A", "-", "--type=avro", input=json.dumps(record("A", town=JAVA_STRING))))
+    assert f"changes: {0 if is_pushed_first else 1}," in said(online("push"))
+    said(online("lookup", "A", "a.avsc"))
     assert "changes: 0," in said(online("push"))
     said(online("diff", "subject:A", "a.avsc", "--exit-code"))
 

@@ -4,10 +4,12 @@ use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::lines;
 use crate::review::report::is_coloured;
-use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags};
+use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags, VersionName};
 use clap::{Args, ColorChoice};
+use registrar_client::Silent;
 use registrar_formats::review::{Change, Likeness, changes, comparable, is_of_java, outline};
-use registrar_sources::LinkedSchema;
+use registrar_sources::push::{FileStatus, Submission, compare_spelling, has_java_strings};
+use registrar_sources::{LinkedSchema, Search};
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -46,8 +48,15 @@ impl Diff {
         for key @ (path, member) in old.keys().chain(new.keys()).copied().collect::<BTreeSet<_>>() {
             let (old, new) = (old.get(key).copied(), new.get(key).copied());
             let mut found = between(old, new)?;
-            if let Some((old, new)) = old.zip(new) {
-                drop_spellings(&mut found, old, new);
+            if let Some((old, new)) = old.zip(new)
+                && old.is_of_file() != new.is_of_file()
+            {
+                let (version, file) = if new.is_of_file() { (old, new) } else { (new, old) };
+                let status = Box::pin(self.file_status(&search)).await?;
+                drop_spellings(&mut found, version, file, status)?;
+                if found.is_empty() {
+                    found.extend(status.and_then(|status| unlisted_change(status, new.is_of_file())));
+                }
             }
             let member = member.as_ref().map(|name| format!("#{name}")).unwrap_or_default();
             let file = Some(format!("{}{member}", path.display())).filter(|file| !file.is_empty());
@@ -61,6 +70,29 @@ impl Diff {
         }
         self.sources.server.output.show_coloured(&values.into(), &text.join("\n"))?;
         if self.exit_code && !text.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
+    }
+
+    /// Returns what `push` would find, if a file on the disk is compared with the latest version of a subject.
+    async fn file_status(&self, search: &Search) -> Result<Option<FileStatus>, Failure> {
+        let ((SchemaSource::Path(path), registered) | (registered, SchemaSource::Path(path))) = (&self.old, &self.new)
+        else {
+            return Ok(None);
+        };
+        // A pipe cannot be read a second time. `FILE#TYPE` is no existing path.
+        if path.as_os_str() == "-" || (path.exists() && !path.is_file()) {
+            return Ok(None);
+        }
+        let client = self.sources.server.open().await?.uncounted();
+        let (subject, version) = match registered {
+            SchemaSource::Subject(subject, version) => (subject.clone(), Some(*version)),
+            SchemaSource::Versioned(name) => name.clone().at(&client, None).await?,
+            _ => return Ok(None),
+        };
+        if version.unwrap_or_default() != VersionName::Latest {
+            return Ok(None);
+        }
+        let submission = Submission::new(&client, search, (&subject.to_string(), path), &[], &Silent).await?;
+        Ok(Some(submission.status().await?))
     }
 
     fn line(&self, change: &Change) -> String {
@@ -89,16 +121,43 @@ fn between(old: Option<&LinkedSchema>, new: Option<&LinkedSchema>) -> Result<Vec
     Ok(changes(&before.map_err(|error| old.invalid(&error))?, &after.map_err(|error| new.invalid(&error))?))
 }
 
-/// Between a file and a registered version, the spelling of a client is no change.
-fn drop_spellings(found: &mut Vec<Change>, old: &LinkedSchema, new: &LinkedSchema) {
-    let (version, file) = match (old.is_of_file(), new.is_of_file()) {
-        (false, true) => (old, new),
-        (true, false) => (new, old),
-        _ => return,
+/// Between a file and a registered version, a producer's spelling is no change, unless `push` would register the file for it.
+fn drop_spellings(
+    found: &mut Vec<Change>,
+    version: &LinkedSchema,
+    file: &LinkedSchema,
+    status: Option<FileStatus>,
+) -> Result<(), Failure> {
+    let likeness = match status {
+        Some(FileStatus::FollowedByEquivalent { lacks_options: true, .. }) => Likeness::Stripped,
+        Some(FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. }) => Likeness::Same,
+        _ if has_java_strings(file) => return Ok(()),
+        Some(_) => Likeness::Different,
+        None => compare_spelling(version, file)?,
     };
-    match version.likeness_to(file) {
+    match likeness {
         Likeness::Same => found.clear(),
         Likeness::Stripped => found.retain(|change| change.aspect.as_deref() == Some("options")),
+        Likeness::Different if found.iter().all(is_of_java) => {}
         Likeness::Different => found.retain(|change| !is_of_java(change)),
     }
+    Ok(())
+}
+
+/// Describes a difference that `push` acts on, and that no type or field of the file shows.
+fn unlisted_change(status: FileStatus, is_file_new: bool) -> Option<Change> {
+    let aspect = match status {
+        FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. } => return None,
+        FileStatus::OnlyEquivalent(_) => "spelling",
+        FileStatus::NotInline => "references",
+        FileStatus::Older(_) | FileStatus::Changed => "text, imports, metadata or rules",
+    };
+    let (old, new) =
+        if is_file_new { ("as registered", "as in the files") } else { ("as in the files", "as registered") };
+    Some(Change {
+        path: "(schema)".to_owned(),
+        aspect: Some(aspect.to_owned()),
+        old: Some(old.to_owned()),
+        new: Some(new.to_owned()),
+    })
 }

@@ -5,17 +5,21 @@ use crate::help::offline;
 use crate::output::write_out;
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_sources::{PROJECT_FILE, first_project_file};
-use std::fs::File;
-use std::io::Write;
+use registrar_sources::{InitOptions, PROJECT_FILE, first_project_file};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
-#[command(after_help = offline(&["registrar init"]))]
+#[command(after_help = offline(&["registrar init", "registrar init --include ../googleapis", "registrar init --versions"]))]
 pub(crate) struct Init {
     /// The root folder of the schema files
     #[arg(default_value = ".")]
     folder: PathBuf,
+    /// A further folder with files that the schemas import or refer to; may be repeated
+    #[arg(long, short = 'I', value_name = "DIR")]
+    include: Vec<PathBuf>,
+    /// Make files such as click/1.0.0.yaml and click/1.1.0.yaml the versions of one subject
+    #[arg(long)]
+    versions: bool,
     /// Print the file, and write nothing
     #[arg(long)]
     dry_run: bool,
@@ -23,13 +27,13 @@ pub(crate) struct Init {
 
 impl Init {
     pub(crate) fn run(self) -> Result<(), Failure> {
-        let (text, count) = first_project_file(&self.folder, &Terminal::Normal)?;
+        let options = InitOptions { include: self.include, versions: self.versions };
+        let file = first_project_file(&self.folder, &options, &Terminal::Normal)?;
         if self.dry_run {
-            return write_out(text.as_bytes());
+            return write_out(file.text.as_bytes());
         }
         let path = self.folder.join(PROJECT_FILE);
-        let written = File::create_new(&path).and_then(|mut file| file.write_all(text.as_bytes()));
-        written.map_err(|error| format!("cannot write {}: {error}", path.display()))?;
-        write_out(format!("wrote {} for {count} schemas\n", path.display()).as_bytes())
+        file.write(&path, &Terminal::Normal)?;
+        write_out(format!("wrote {} for {} schemas\n", path.display(), file.schema_count).as_bytes())
     }
 }

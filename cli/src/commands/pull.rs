@@ -36,12 +36,14 @@ pub(crate) struct Pull {
 
 impl Pull {
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
-        let client = self.server.open().await?;
+        let client = self.server.open().await?.with_reference_cache();
+        let is_tree = self.subjects.iter().any(|(subject, _)| subject.to_string().contains('*'))
+            && self.subjects.iter().all(|(_, version)| *version == VersionName::Latest);
         self.subjects = expanded(&client, &self.subjects).await?;
         if let Some(path) = &self.descriptor_set {
             return self.write_descriptor_set(&client, path).await;
         }
-        let mut pull = pull::Pull::new(&client, &Terminal::Normal);
+        let mut pull = pull::Pull::new(&client, &Terminal::Normal, is_tree);
         for (subject, version) in &self.subjects {
             pull.add(&subject.to_string(), &version.to_string()).await?;
         }

@@ -39,7 +39,8 @@ impl Push {
         let search = self.sources.search(self.paths.first().map(PathBuf::as_path), &self.exclusions.exclude)?;
         let paths = if self.paths.is_empty() { search.project.default_paths() } else { self.paths.clone() };
         paths.iter().try_for_each(|path| search.project.check_covers(path))?;
-        let (client, output) = (self.sources.server.open().await?.uncounted(), self.sources.server.output);
+        let client = self.sources.server.open().await?.uncounted().with_reference_cache();
+        let output = self.sources.server.output;
         let parallel = self.workers.workers().count;
         let options = PushOptions {
             parallel,

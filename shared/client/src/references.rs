@@ -4,10 +4,14 @@ use crate::{Failure, RegistryClient, calls};
 use registrar_api::{SchemaReference, SchemaString};
 use registrar_formats::NamedText;
 use registrar_model::{ContextName, Reference, Subject};
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
+use std::sync::{Mutex, PoisonError};
 
 /// Most schemas that one refers to, directly or not. A faulty server could name new ones for ever.
 const MAX_REFERENCED: usize = 10_000;
+
+/// The referenced versions that a client has read, by subject and version.
+pub(crate) type ReferenceCache = Mutex<HashMap<(Subject, i32), SchemaString<'static>>>;
 
 enum Step {
     Fetch(Subject, Reference),
@@ -15,6 +19,16 @@ enum Step {
 }
 
 impl RegistryClient {
+    /// The same client, which reads each referenced version once. Nothing expires, so it is only for a short command.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_reference_cache(mut self) -> Self {
+        if let Self::Remote(remote) = &mut self {
+            remote.references = Some(ReferenceCache::default());
+        }
+        self
+    }
+
     /// Returns the texts behind the references of a schema of `referrer`, dependencies first. The first use of a name decides, as
     /// in the registry.
     pub async fn referenced_texts(
@@ -43,8 +57,7 @@ impl crate::TypedClient<'_> {
                     return Err(format!("the schema refers to more than {MAX_REFERENCED} others").into());
                 }
                 Step::Fetch(subject, Reference { name, version, .. }) => {
-                    let call = calls::version(&subject, version).flag("deleted", true).read_as::<SchemaString<'_>>();
-                    let found = self.schema(call).await?.typed;
+                    let found = self.fetch_referenced(&subject, version).await?;
                     seen.insert(name.clone());
                     pending.push(Step::Keep(NamedText { name, text: found.schema.into_owned() }));
                     pending.extend(steps(subject.context(), found.references));
@@ -52,6 +65,25 @@ impl crate::TypedClient<'_> {
             }
         }
         Ok(texts)
+    }
+
+    async fn fetch_referenced(&self, subject: &Subject, version: i32) -> Result<SchemaString<'static>, crate::Error> {
+        let cache = match self.0 {
+            // The version -1 is the latest, which changes.
+            RegistryClient::Remote(remote) if version > 0 => remote.references.as_ref(),
+            _ => None,
+        };
+        let key = (subject.clone(), version);
+        let cached = cache.and_then(|cache| cache.lock().unwrap_or_else(PoisonError::into_inner).get(&key).cloned());
+        if let Some(schema) = cached {
+            return Ok(schema);
+        }
+        let call = calls::version(subject, version).flag("deleted", true).read_as::<SchemaString<'_>>();
+        let schema = self.schema(call).await?.typed;
+        if let Some(cache) = cache {
+            cache.lock().unwrap_or_else(PoisonError::into_inner).insert(key, schema.clone());
+        }
+        Ok(schema)
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::credentials::{redacted, secrets_in};
 use crate::failure::reason;
+use crate::references::ReferenceCache;
 use crate::retries::{Attempt, Retries, is_idempotent, may_repeat};
 use crate::{Credentials, Error, ErrorKind, Reporter, Silent};
 use bytes::Bytes;
@@ -19,6 +20,7 @@ pub struct Remote {
     reporter: &'static dyn Reporter,
     credentials: Option<Credentials>,
     pub(crate) headers: HeaderMap,
+    pub(crate) references: Option<ReferenceCache>,
     client: HttpsClient,
 }
 
@@ -42,6 +44,7 @@ impl Remote {
             reporter: &Silent,
             credentials,
             headers,
+            references: None,
             client,
         })
     }

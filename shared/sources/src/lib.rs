@@ -25,7 +25,7 @@ mod text;
 mod tree;
 mod versions;
 
-pub use init::first_project_file;
+pub use init::{InitOptions, ProjectFile, first_project_file};
 pub use input::{EXTENSIONS, MAX_FILE_BYTES};
 pub use invalid::InvalidText;
 pub use project::{Glob, PROJECT_FILE, Project};

@@ -1,11 +1,13 @@
 //! Registered schemas with their references as files that other tools can use.
 
+pub(crate) mod rules;
+
 use crate::bundle::bundled;
 use crate::input::Syntax;
-use crate::project::{PROJECT_FILE, Project};
+use crate::push::compare_spelling;
 use crate::registered;
 use crate::text::{LinkedSchema, SchemaText};
-use crate::tree::with_slashes;
+use crate::tree::{real_path, relative, with_slashes};
 use registrar_api::{SchemaReference, SchemaString};
 use registrar_client::{Error, RegistryClient, Reporter, Whole, calls};
 use registrar_formats::json_text::indented;
@@ -13,17 +15,16 @@ use registrar_formats::protobuf::built_in_text;
 use registrar_formats::review::{Likeness, document_paths};
 use registrar_formats::{NamedText, Schema, Strictness, parse};
 use registrar_model::{Reference, SchemaType, Subject};
+use rules::Destination;
 use serde::Serialize;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::fs;
+use std::io::Write;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
 /// Most files of one schema. A faulty server could name new references for ever.
 const MAX_FILES: usize = 10_000;
-
-/// Two files with one record would have one subject in a push.
-const SUBJECTS_BY_FILE: &str = "[[subjects]]\nfiles = \"*.avsc\"\nsubject = \"{stem}\"\n";
 
 /// A file of a pull.
 #[derive(Clone, Default, Serialize)]
@@ -38,6 +39,23 @@ pub struct Pulled {
     subject: String,
     #[serde(skip)]
     version: u32,
+    /// All subjects that the file stands for, first the one that references point to. A built-in file has none.
+    #[serde(skip)]
+    subjects: Vec<String>,
+}
+
+impl Pulled {
+    fn add_subjects(&mut self, subjects: &[String]) {
+        for subject in subjects {
+            if !self.subjects.contains(subject) {
+                self.subjects.push(subject.clone());
+            }
+        }
+    }
+
+    fn take_text_of(&mut self, other: &Self) {
+        *self = Self { file: std::mem::take(&mut self.file), ..other.clone() };
+    }
 }
 
 /// The files of a pull. Nothing is written before all are known.
@@ -46,6 +64,7 @@ pub struct Pull<'a> {
     reporter: &'a dyn Reporter,
     files: BTreeMap<PathBuf, Pulled>,
     asked: Vec<Asked>,
+    is_tree: bool,
 }
 
 /// A schema that the user has named, with all that it refers to.
@@ -131,9 +150,9 @@ fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
 }
 
 impl<'a> Pull<'a> {
-    /// Nothing is called yet.
-    pub fn new(client: &'a RegistryClient, reporter: &'a dyn Reporter) -> Self {
-        Self { client, reporter, files: BTreeMap::new(), asked: Vec::new() }
+    /// Nothing is called yet. With `is_tree`, the files are meant to be pushed again, so each subject gets one file and a rule.
+    pub fn new(client: &'a RegistryClient, reporter: &'a dyn Reporter, is_tree: bool) -> Self {
+        Self { client, reporter, files: BTreeMap::new(), asked: Vec::new(), is_tree }
     }
 
     /// Reads a version, or `latest`, with all that it refers to.
@@ -173,6 +192,7 @@ impl<'a> Pull<'a> {
                 source,
                 text,
                 subject: subject.to_string(),
+                subjects: vec![subject.to_string()],
                 version: answer.version.unwrap_or_default(),
             });
         }
@@ -203,6 +223,46 @@ impl<'a> Pull<'a> {
         Ok(format!("{}\n", text.trim_end()))
     }
 
+    /// Over the years, schemas come to refer to old versions of each other. A tree has one text for each subject.
+    async fn align_imports(&self, asked: &mut [Asked]) -> Result<(), Error> {
+        let mut chosen: HashMap<_, _> = asked.iter().map(|one| (one.own.subject.clone(), one.own.clone())).collect();
+        let mut outdated = HashSet::new();
+        for user in asked.iter_mut() {
+            if user.language == SchemaType::Avro {
+                // An Avro file has its own copy of each type.
+                user.imports.retain(|import| !chosen.contains_key(&import.pulled.subject));
+            }
+            for Needed { pulled, .. } in &user.imports {
+                let Some(latest) = chosen.get_mut(&pulled.subject) else { continue };
+                if pulled.version >= latest.version || pulled.text == latest.text {
+                    continue;
+                }
+                if !outdated.contains(&pulled.source) && self.is_spelling_of(latest, pulled).await? {
+                    latest.take_text_of(pulled);
+                    continue;
+                }
+                outdated.insert(pulled.source.clone());
+                self.reporter.warn(&format!(
+                    "{} refers to {}, and the folder gets {}; `push` will give {} a new version",
+                    user.own.source, pulled.source, latest.source, user.own.subject
+                ));
+            }
+        }
+        for Asked { own, imports, .. } in asked {
+            for pulled in imports.iter_mut().map(|import| &mut import.pulled).chain([own]) {
+                if let Some(text) = chosen.get(&pulled.subject) {
+                    pulled.take_text_of(text);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn is_spelling_of(&self, later: &Pulled, earlier: &Pulled) -> Result<bool, Error> {
+        let read = async |one: &Pulled| registered::numbered(self.client, &one.subject, one.version).await;
+        Ok(compare_spelling(&read(later).await?, &read(earlier).await?)? != Likeness::Different)
+    }
+
     async fn merge(&mut self, asked: &[Asked]) -> Result<(), Error> {
         let texts: HashSet<_> = asked.iter().map(|one| &one.own.text).collect();
         for Needed { pulled, is_found_by_id, .. } in asked.iter().flat_map(|one| &one.imports) {
@@ -214,8 +274,12 @@ impl<'a> Pull<'a> {
             // A file that is also imported is written once, since protoc refuses a second definition.
             let defines = *language == SchemaType::Protobuf
                 && ["message ", "enum ", "service ", "extend "].iter().any(|word| own.text.contains(word));
-            if !(defines && self.files.values().any(|other| other.text == own.text)) {
-                self.keep(own.clone()).await?;
+            let is_tree = self.is_tree;
+            let is_same_file =
+                |other: &&mut Pulled| (defines || (is_tree && other.subject == own.subject)) && other.text == own.text;
+            match self.files.values_mut().filter(is_same_file).min_by_key(|other| other.subject != own.subject) {
+                Some(other) => other.add_subjects(&own.subjects),
+                None => self.keep(own.clone()).await?,
             }
         }
         let subjects = asked.iter().map(|one| &one.own.subject).collect();
@@ -232,7 +296,9 @@ impl<'a> Pull<'a> {
         check_inside(&path, &pulled.source)?;
         pulled.file = with_slashes(&path);
         if let Some(other) = self.files.remove(&path) {
+            let subjects = [other.subjects.clone(), pulled.subjects.clone()].concat();
             pulled = if other.text == pulled.text { other } else { self.authored([other, pulled]).await? };
+            pulled.add_subjects(&subjects);
         }
         self.files.insert(path, pulled);
         Ok(())
@@ -242,8 +308,7 @@ impl<'a> Pull<'a> {
     async fn authored(&self, mut both: [Pulled; 2]) -> Result<Pulled, Error> {
         both.sort_by_key(|one| one.version);
         let [earlier, later] = both;
-        let read = async |one: &Pulled| registered::numbered(self.client, &one.subject, one.version).await;
-        if read(&later).await?.likeness_to(&read(&earlier).await?) == Likeness::Different {
+        if !self.is_spelling_of(&later, &earlier).await? {
             let (file, one, other) = (&later.file, &earlier.source, &later.source);
             return Err(format!(
                 "{one} and {other} differ, and both belong at {file}; pull them into different folders"
@@ -287,12 +352,16 @@ impl<'a> Pull<'a> {
 
     /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
     pub async fn write(mut self, folder: &Path, replaces: bool) -> Result<Vec<Pulled>, Error> {
-        let asked = std::mem::take(&mut self.asked);
-        self.merge(&asked).await?;
-        if self.repeats_a_record() && !Project::find(None, folder, None)?.exists() {
-            self.add_own_text(PROJECT_FILE.to_owned(), SUBJECTS_BY_FILE);
+        let mut asked = std::mem::take(&mut self.asked);
+        if self.is_tree {
+            self.align_imports(&mut asked).await?;
         }
+        self.merge(&asked).await?;
         self.add_built_in();
+        let mut destination = Destination::find(folder)?;
+        let files: Vec<_> = self.files.values().collect();
+        // Without rules, two files with one record would have one subject, and could not even be checked.
+        let rules = destination.plan_rules(&files, self.is_tree || self.repeats_a_record())?;
         let at = |path: &Path, why: &dyn std::fmt::Display| Error::from(format!("{}: {why}", path.display()));
         for (path, pulled) in &self.files {
             let target = folder.join(path);
@@ -319,6 +388,13 @@ impl<'a> Pull<'a> {
             let target = folder.join(path);
             fs::create_dir_all(target.parent().unwrap_or(folder)).map_err(|error| at(&target, &error))?;
             fs::write(&target, &pulled.text).map_err(|error| at(&target, &error))?;
+        }
+        destination.warn_of_lost_subjects(&files, self.reporter);
+        if let Some((path, text)) = rules {
+            let partial = path.with_added_extension("part");
+            let written = fs::File::create_new(&partial).and_then(|mut file| file.write_all(text.as_bytes()));
+            written.and_then(|()| fs::rename(&partial, &path)).map_err(|error| at(&partial, &error))?;
+            self.add_own_text(relative(&path, &real_path(folder)?), &text);
         }
         Ok(self.files.into_values().collect())
     }

@@ -366,7 +366,7 @@ impl Search {
             {
                 continue;
             }
-            let is_declared = is_version || self.project.lists_subjects_of(&file, root);
+            let is_declared = self.project.lists_subjects_of(&file, root);
             let reason =
                 if is_declared || layout.version(&file).is_some() { Reason::Named(None) } else { Reason::Found };
             let why = match reader.syntax_of(&file).map(|_| reader.read(&file, reason)) {

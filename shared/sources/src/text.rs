@@ -163,7 +163,7 @@ impl LinkedSchema {
     }
 
     /// Compares this version, which a client may have registered, with a file.
-    pub fn likeness_to(&self, file: &Self) -> Likeness {
+    pub(crate) fn likeness_to(&self, file: &Self) -> Likeness {
         let has = |wanted: &Import| {
             self.imports.iter().any(|one| one.name == wanted.name && one.schema.is_copy_of(&wanted.schema))
         };
@@ -179,7 +179,7 @@ impl LinkedSchema {
         if self.own.schema_type != SchemaType::Avro || self.imports.is_empty() {
             return None;
         }
-        let text = self.parsed().ok()?.formatted("resolved").to_string();
+        let text = self.parsed().ok()?.formatted("resolved");
         Some(Self::new(Rc::new(SchemaText::new(self.own.label.clone(), SchemaType::Avro, text)), Vec::new()))
     }
 

@@ -122,6 +122,17 @@ impl Reader<'_> {
         Ok(earlier)
     }
 
+    /// Returns the files after this one in its series, the oldest first.
+    pub(crate) fn link_later_files(&mut self, own: &SchemaText) -> Result<Vec<LinkedSchema>, Error> {
+        let mut later = Vec::new();
+        if let Some(version) = self.version_of(own.path()) {
+            for (_, file) in self.files_of_series(&version)?.iter().filter(|(number, _)| **number > version.number) {
+                later.extend(self.read_sibling(file, own)?);
+            }
+        }
+        later.into_iter().map(|text| self.link(text)).collect()
+    }
+
     /// Returns the earlier files of the same major version; `None` if the file is no version.
     pub(crate) fn link_earlier_files(&mut self, own: &SchemaText) -> Result<Option<Vec<LinkedSchema>>, Error> {
         let Some(version) = self.version_of(own.path()) else { return Ok(None) };

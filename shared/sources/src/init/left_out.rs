@@ -1,5 +1,6 @@
 //! The files that would stop a push, each with the reason.
 
+use super::missing::MissingImports;
 use crate::input::Syntax;
 use crate::layout::MANIFEST;
 use crate::project::{PROJECT_FILE, is_of_server};
@@ -16,11 +17,11 @@ use std::path::{Path, PathBuf};
 pub(super) type LeftOut = BTreeMap<PathBuf, String>;
 
 /// Returns what keeps the folder from being listed.
-pub(super) fn unreadable(search: &Search, top: &Path) -> Result<LeftOut, Error> {
+pub(super) fn unreadable(search: &Search, top: &Path, replaced: &[PathBuf]) -> Result<LeftOut, Error> {
     let mut found = LeftOut::new();
     for file in FileTree::Disk.files_below(top)?.into_iter().filter(|file| !search.project.excludes(file, top)) {
         let folder = file.parent().unwrap_or(top);
-        if file.ends_with(PROJECT_FILE) && folder != top && !is_of_server(&file) {
+        if file.ends_with(PROJECT_FILE) && folder != top && !is_of_server(&file) && !replaced.contains(&file) {
             found.insert(folder.to_owned(), format!("it has a {PROJECT_FILE} of its own"));
         } else if Syntax::of(&file).is_some()
             && let Some(why) = read_error(&file)
@@ -59,6 +60,11 @@ pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> Left
             (is_alias(one.path()), Reverse(numbers_in(&one.label)), one.is_converted(), one.label.len())
         });
         for (at, one) in all.iter().enumerate().skip(1) {
+            // A rule gives these their subjects.
+            if reader.version_of(one.path()).is_some() || reader.project.lists_subjects_of(one.path(), &reader.roots[0])
+            {
+                continue;
+            }
             if let Some(original) = all[..at].iter().find(|other| one.is_copy_of(other)) {
                 found.insert(one.path().to_owned(), format!("it is a copy of {}", original.label));
             } else if ambiguous.contains(name) || is_alias(one.path()) {
@@ -92,10 +98,12 @@ pub(super) fn unlinked(Listing { mut reader, schemas, layout, .. }: Listing<'_>)
     found
 }
 
-/// Returns the files that every registry would refuse, and those that import one.
-pub(super) fn refused(graph: &mut Graph) -> LeftOut {
+/// Returns the files that every registry would refuse, and those that import one. A file that lacks an import stays, since it
+/// would be checked no more once the import is supplied. So does a pulled file, which a registry has already.
+pub(super) fn refused(graph: &mut Graph, missing: &MissingImports) -> LeftOut {
     graph.refuse_shared_subjects();
     let mut units: Vec<_> = graph.units.iter().collect();
+    units.retain(|unit| !unit.has_listed_subjects && !missing.users.contains_key(unit.schema.own.path()));
     units.sort_by_key(|unit| unit.depth);
     let mut found = LeftOut::new();
     for unit in units {
@@ -110,7 +118,7 @@ pub(super) fn refused(graph: &mut Graph) -> LeftOut {
 }
 
 fn fault_of(unit: &Unit) -> Option<String> {
-    if let Some(finding) = unit.fault.as_ref().or(unit.missing_imports().as_ref()) {
+    if let Some(finding) = &unit.fault {
         return Some(finding.message.clone());
     }
     unit.schema.validated().err().map(|why| format!("it is sample data or an invalid schema: {why}"))

@@ -1,10 +1,18 @@
 //! A first `registrar.toml`, from the files of a folder.
 
 mod left_out;
+mod missing;
+mod output;
+mod proposals;
+mod roots;
+
+pub use output::ProjectFile;
 
 use crate::build_files::BuildFolders;
+use crate::exclusions::name_some;
 use crate::layout::number_of;
 use crate::project::{PROJECT_FILE, Project};
+use crate::pull::rules::PulledRules;
 use crate::push::graph::Unit;
 use crate::push::read_tree;
 use crate::search::{Key, Search};
@@ -12,8 +20,11 @@ use crate::subjects::path_below;
 use crate::tree::{FileTree, real_path, relative};
 use glob::Pattern;
 use left_out::LeftOut;
-use registrar_client::{Error, Reporter, Silent};
-use registrar_model::SchemaType;
+use missing::{MissingImports, is_vendored};
+use proposals::{PastBreaks, VersionRules, is_open_json};
+use registrar_client::{Error, ErrorKind, Reporter, Silent};
+use registrar_text::{Command, Comments};
+use roots::{likely_roots, roots_of};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -26,7 +37,14 @@ type Subjects = BTreeMap<Key, (String, Vec<String>)>;
 
 const HINTS: &str = r#"# context = "shop"
 # level = "BACKWARD"
+"#;
 
+const INLINE: &str = "
+# ClickHouse, Telegraf and some other consumers cannot follow references. This stores each Avro schema with its types inside:
+# inline = true
+";
+
+const RULE_HINTS: &str = r#"
 # The first rule that matches a file gives its subjects. Without one, a file has its import path, its full record name or its path.
 # [[subjects]]
 # files = "order.avsc"
@@ -36,14 +54,26 @@ const HINTS: &str = r#"# context = "shop"
 # level = "FULL_TRANSITIVE"
 "#;
 
-/// Returns the text of a configuration for `folder`, and the count of the schemas that it covers. The files may have been pushed
-/// already, so it keeps the subjects that `registrar push FOLDER` gives them, and `reporter` takes a line for each that must change.
-pub fn first_project_file(folder: &Path, reporter: &'static dyn Reporter) -> Result<(String, usize), Error> {
-    let top = real_path(folder)?;
-    let files = FileTree::Disk.files_below(&top)?;
-    let mut draft =
-        Draft { folder, build: BuildFolders::below(&top, reporter)?, top, files, left_out: LeftOut::new(), reporter };
-    draft.leave_out(left_out::unreadable(&draft.search()?, &draft.top)?);
+/// What the user tells `init`.
+pub struct InitOptions {
+    /// Further folders with imports.
+    pub include: Vec<PathBuf>,
+    /// Whether files that are named by version numbers become the versions of one subject.
+    pub versions: bool,
+}
+
+/// Returns a configuration for `folder`. The files may have been pushed or pulled already, so it keeps the subjects that
+/// `registrar push FOLDER` gives them, and `reporter` takes a line for each that must change.
+pub fn first_project_file(
+    folder: &Path,
+    options: &InitOptions,
+    reporter: &'static dyn Reporter,
+) -> Result<ProjectFile, Error> {
+    let mut draft = Draft::new(folder, options, reporter)?;
+    draft.adopt_pulled_rules();
+    draft.leave_out(left_out::unreadable(&draft.search()?, &draft.top, &draft.replaces)?);
+    draft.find_versions(options.versions)?;
+    let missing = draft.find_imports()?;
     for find in [left_out::repeated, left_out::unlinked] {
         let found = find(draft.search()?.list(&FileTree::Disk, "", folder)?);
         draft.leave_out(found);
@@ -51,21 +81,24 @@ pub fn first_project_file(folder: &Path, reporter: &'static dyn Reporter) -> Res
     let mut omissions = reporter;
     // Roots and subjects depend on the files that stay.
     loop {
-        let units =
-            read_tree(&draft.search()?, &[folder.to_owned()], std::mem::replace(&mut omissions, &Silent))?.units;
+        let found = read_tree(&draft.search()?, &[folder.to_owned()], std::mem::replace(&mut omissions, &Silent))?;
+        let breaks = PastBreaks::find(&found);
+        let units = found.units;
         let (inside, outside): (Vec<_>, Vec<_>) =
             units.iter().partition(|unit| unit.schema.own.path().starts_with(&draft.top));
-        let text = draft.text(&inside, &outside);
+        let text = draft.text(&inside, &outside, &breaks);
         let search = draft.search_by(&text)?;
         let mut graph = read_tree(&search, &search.project.default_paths(), &Silent)?;
-        let mut refused = left_out::refused(&mut graph);
+        let mut refused = left_out::refused(&mut graph, &missing);
         refused.retain(|file, _| file.starts_with(&draft.top) && !draft.left_out.contains_key(file));
         let stays = |file: &Path| !refused.contains_key(file) && !search.project.excludes(file, &draft.top);
         if refused.is_empty() || !inside.iter().any(|unit| stays(unit.schema.own.path())) {
             draft.warn_of(&refused, "cannot be pushed yet");
+            missing.warn(reporter);
             draft.note_layout(&inside);
+            draft.note_proposals(&inside, &breaks);
             note_changes(&draft.subjects_before(&units)?, &subjects_of(&graph.units), reporter);
-            return Ok((text, inside.len()));
+            return Ok(ProjectFile { text, schema_count: inside.len(), replaces: draft.replaces });
         }
         draft.leave_out(refused);
     }
@@ -79,10 +112,145 @@ struct Draft<'a> {
     files: Vec<PathBuf>,
     build: BuildFolders,
     left_out: LeftOut,
+    /// Further entries of `exclude`, with their reasons.
+    excluded_patterns: BTreeMap<String, &'static str>,
+    /// The folders with imports, given or found.
+    include: BTreeSet<PathBuf>,
+    /// Those of them that have the files of others.
+    vendored: BTreeSet<PathBuf>,
+    pulled: PulledRules,
+    /// The files that those rules come from.
+    replaces: Vec<PathBuf>,
+    versions: VersionRules,
     reporter: &'static dyn Reporter,
 }
 
-impl Draft<'_> {
+impl<'a> Draft<'a> {
+    fn new(folder: &'a Path, options: &InitOptions, reporter: &'static dyn Reporter) -> Result<Self, Error> {
+        if let Some(path) = options.include.iter().find(|path| !path.is_dir()) {
+            return Err(ErrorKind::Usage.because(format!("--include {} is not a folder", path.display())));
+        }
+        let top = real_path(folder)?;
+        let include: BTreeSet<_> = options.include.iter().map(|path| real_path(path)).collect::<Result<_, _>>()?;
+        Ok(Self {
+            folder,
+            files: FileTree::Disk.files_below(&top)?,
+            build: BuildFolders::below(&top, reporter)?,
+            top,
+            left_out: LeftOut::new(),
+            excluded_patterns: BTreeMap::new(),
+            include,
+            vendored: BTreeSet::new(),
+            pulled: PulledRules::default(),
+            replaces: Vec::new(),
+            versions: VersionRules::default(),
+            reporter,
+        })
+    }
+
+    fn adopt_pulled_rules(&mut self) {
+        for file in self.files.iter().filter(|file| file.ends_with(PROJECT_FILE) && !file.is_symlink()) {
+            let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
+            if let Some(rules) = text.ok().as_deref().and_then(PulledRules::parse) {
+                self.pulled.merge(rules, &relative(file.parent().unwrap_or(&self.top), &self.top));
+                self.replaces.push(file.clone());
+            }
+        }
+        self.excluded_patterns
+            .extend(self.pulled.exclude.iter().map(|pattern| (pattern.clone(), "a registry has it built in")));
+    }
+
+    fn find_versions(&mut self, is_asked: bool) -> Result<(), Error> {
+        let search = self.search()?;
+        let listed = search.list(&FileTree::Disk, "", self.folder)?.schemas;
+        let mut schemas: BTreeSet<_> = listed.iter().map(|own| own.path().to_owned()).collect();
+        schemas.retain(|file| !search.project.lists_subjects_of(file, &self.top));
+        self.versions = VersionRules::find(&self.files, &schemas, is_asked);
+        if is_asked && self.versions.is_empty() {
+            return Err(ErrorKind::Usage
+                .because("--versions finds no schema that is named by a version, such as click/1.0.0.yaml"));
+        }
+        if !self.versions.is_active {
+            return Ok(());
+        }
+        let is_beside_versions =
+            |file: &Path| file.parent().is_some_and(|folder| self.versions.folders.contains(folder));
+        let is_alias = |file: &&PathBuf| file.file_stem().is_some_and(|stem| stem == "latest" || stem == "current");
+        let (aliases, others): (Vec<_>, Vec<_>) =
+            schemas.iter().filter(is_alias).partition(|file| is_beside_versions(file));
+        for file in &aliases {
+            // A bare name also covers the schemas that are added later.
+            let name = file.file_name().unwrap_or_default();
+            let pattern = if others.iter().any(|other| other.ends_with(name)) {
+                self.glob(file)
+            } else {
+                name.to_string_lossy().into_owned()
+            };
+            self.excluded_patterns.insert(pattern, "the numbered files beside it are the versions");
+        }
+        if !aliases.is_empty() {
+            let names: Vec<_> = aliases.iter().map(|file| path_below(file, &self.top)).collect();
+            self.reporter.warn(&format!(
+                "left out, because the numbered files beside them are the versions: {}",
+                name_some(&names)
+            ));
+        }
+        Ok(())
+    }
+
+    /// Includes the folders of the repository that supply imports, and returns what is still missing.
+    fn find_imports(&mut self) -> Result<MissingImports, Error> {
+        let list = |draft: &Self| {
+            Ok::<_, Error>(MissingImports::find(draft.search()?.list(&FileTree::Disk, "", draft.folder)?))
+        };
+        let mut missing = list(self)?;
+        while let Some(folder) = missing.find_supplier(&self.files, &self.include) {
+            self.reporter.note(&format!("imports are taken from {}", relative(&folder, &self.top)));
+            self.include.insert(folder);
+            missing = list(self)?;
+        }
+        self.vendored = self
+            .include
+            .iter()
+            .filter(|folder| folder.strip_prefix(&self.top).is_ok_and(is_vendored))
+            .cloned()
+            .collect();
+        for folder in self.vendored.clone() {
+            // A vendored package often lacks the imports of the files that nobody here uses.
+            if missing.users.keys().any(|user| user.starts_with(&folder)) {
+                self.leave_out(
+                    [(folder, "its files are pushed and checked only if a schema imports them".to_owned())].into(),
+                );
+                missing = list(self)?;
+            }
+        }
+        Ok(missing)
+    }
+
+    fn note_proposals(&self, units: &[&Unit], breaks: &PastBreaks) {
+        if !self.versions.is_empty() && !self.versions.is_active {
+            let command = Command::new("init", &[&self.folder.to_string_lossy()])
+                .flags(["--versions"])
+                .flags(self.reporter.given_flags(&["--include", "-I"]));
+            self.reporter.warn(&format!(
+                "each numbered file gets its own subject, so versions are never compared; to make them the versions of one subject, delete {PROJECT_FILE} and run: {command}"
+            ));
+        }
+        if !breaks.accepted.is_empty() {
+            let names = name_some(&Vec::from_iter(breaks.accepted.keys()));
+            self.reporter
+                .warn(&format!("`accept` lets these pass, although they break within their major version: {names}"));
+        }
+        if breaks.needs_lenient {
+            self.reporter
+                .note("the versions get the policy LENIENT, because some have added properties to open schemas");
+        } else if units.iter().any(|unit| is_open_json(unit)) {
+            self.reporter.note(&format!(
+                "to let open JSON Schemas gain optional properties, enable `policy = \"LENIENT\"` in {PROJECT_FILE}"
+            ));
+        }
+    }
+
     fn leave_out(&mut self, found: LeftOut) {
         self.warn_of(&found, "is left out");
         self.left_out.extend(found);
@@ -102,8 +270,12 @@ impl Draft<'_> {
     }
 
     fn search(&self) -> Result<Search, Error> {
-        let declared = self.build.roots.iter().map(|root| relative(root, &self.top));
-        self.search_by(&(line("include", declared.collect(), "") + &self.exclusions()))
+        let declared = self.build.roots.iter().chain(&self.include).map(|root| relative(root, &self.top));
+        self.search_by(&(line("include", declared.collect(), "") + &self.exclusions() + &self.rules(false)))
+    }
+
+    fn rules(&self, is_lenient: bool) -> String {
+        self.pulled.subject_tables() + &self.versions.to_text(is_lenient)
     }
 
     /// Returns a glob for this path alone, although a root may have one of the same name.
@@ -117,30 +289,70 @@ impl Draft<'_> {
     fn exclusions(&self) -> String {
         let glob = |path: &PathBuf| self.glob(path);
         let of_build = self.build.excluded.iter().map(glob);
-        if self.left_out.is_empty() {
+        if self.left_out.is_empty() && self.excluded_patterns.is_empty() {
             return line("exclude", of_build.collect(), "drafts");
         }
         let explained = self
             .left_out
             .iter()
             .map(|(path, why)| format!("  {}, # {}", json!(glob(path)), registrar_text::printable_line(why)));
-        let lines: Vec<_> = of_build.map(|one| format!("  {},", json!(one))).chain(explained).collect();
+        let patterns = self.excluded_patterns.iter().map(|(pattern, why)| format!("  {}, # {why}", json!(pattern)));
+        let lines: Vec<_> = of_build.map(|one| format!("  {},", json!(one))).chain(patterns).chain(explained).collect();
         format!("exclude = [\n{}\n]\n", lines.join("\n"))
     }
 
-    fn text(&self, inside: &[&Unit], outside: &[&Unit]) -> String {
-        let has_roots = !self.build.roots.is_empty() || self.nested_subject(inside).is_none();
-        head(inside, outside, &self.top, has_roots)
+    fn text(&self, inside: &[&Unit], outside: &[&Unit], breaks: &PastBreaks) -> String {
+        let proposes_lenient = !breaks.needs_lenient && inside.iter().any(|unit| is_open_json(unit));
+        let has_avro_references =
+            inside.iter().any(|unit| !unit.imports.is_empty() && unit.schema.own.record_name().is_some());
+        self.head(inside, outside)
             + &self.exclusions()
+            + &breaks.to_text()
             + HINTS
+            + if proposes_lenient { proposals::LENIENT } else { "" }
+            + if has_avro_references { INLINE } else { "" }
+            + RULE_HINTS
+            + &self.rules(breaks.needs_lenient)
             + &rules_for_shared_subjects(inside, &self.top)
+    }
+
+    /// Returns the lines with `roots` and `include`. With them, a file has the same subject however much of the project is pushed.
+    fn head(&self, inside: &[&Unit], outside: &[&Unit]) -> String {
+        let top = &self.top;
+        let own: Vec<_> = inside.iter().copied().filter(|unit| !self.vendored.contains(&unit.root)).collect();
+        let (mut roots, above): (BTreeSet<_>, BTreeSet<_>) =
+            roots_of(&own, top).into_iter().partition(|root| root.starts_with(top));
+        roots.extend(self.replaces.iter().filter_map(|file| file.parent()).map(Path::to_owned));
+        // Another module of the repository must be a root, or it would count as a copy and lose the project's settings.
+        let has_modules = !self.build.roots.is_empty() || !roots.is_disjoint(&self.include);
+        let has_roots = has_modules || self.nested_subject(inside).is_none();
+        // Where import paths begin above the project, a root would shorten them.
+        if !above.is_empty() {
+            roots.clear();
+        }
+        let names = |roots: &BTreeSet<PathBuf>| roots.iter().map(|root| relative(root, top)).collect();
+        let roots_line = if has_roots {
+            line("roots", names(&roots), ".")
+        } else {
+            format!("# {}", line("roots", names(&likely_roots(&own, top)), "."))
+        };
+        let include = outside
+            .iter()
+            .map(|unit| &unit.root)
+            .chain(&above)
+            .chain(self.include.difference(&roots))
+            .cloned()
+            .collect();
+        format!("{WITH_ROOTS}{roots_line}\n{}", line("include", names(&include), "third_party"))
     }
 
     /// Such a file has another subject if a folder between was pushed, and a root would take that from it.
     fn nested_subject<'u>(&self, units: &[&'u Unit]) -> Option<&'u String> {
         let is_nested = |unit: &&&Unit| {
             let own = &unit.schema.own;
-            own.path().parent() != Some(&self.top) && unit.subjects[0] == path_below(own.path(), &self.top)
+            !unit.has_listed_subjects
+                && own.path().parent() != Some(&self.top)
+                && unit.subjects[0] == path_below(own.path(), &self.top)
         };
         units.iter().find(is_nested).map(|unit| &unit.subjects[0])
     }
@@ -151,7 +363,9 @@ impl Draft<'_> {
                 "paths in subjects begin at this folder, as in {subject}; set `roots` if you have pushed from another"
             ));
         }
-        if let Some(unit) = units.iter().find(|unit| number_of(unit.schema.own.path()).is_some()) {
+        if let Some(unit) =
+            units.iter().find(|unit| unit.settings.version.is_none() && number_of(unit.schema.own.path()).is_some())
+        {
             let label = &unit.schema.own.label;
             self.reporter.warn(&format!(
                 "with a {PROJECT_FILE}, `check` takes {label} for a version only beside a subject.json"
@@ -167,7 +381,7 @@ impl Draft<'_> {
                 Search { project: outer, ..Search::default() }
             }
             None if self.build.roots.is_empty() => return Ok(subjects_of(units)),
-            None => self.search_by(&self.exclusions())?,
+            None => self.search_by(&(self.exclusions() + &self.rules(false)))?,
         };
         match read_tree(&search, &[self.folder.to_owned()], &Silent) {
             Ok(graph) => Ok(subjects_of(&graph.units)),
@@ -203,52 +417,9 @@ fn line(key: &str, values: BTreeSet<String>, example: &str) -> String {
     }
 }
 
-/// Returns the lines with `roots` and `include`. With them, a file has the same subject however much of the project is pushed.
-fn head(inside: &[&Unit], outside: &[&Unit], top: &Path, has_roots: bool) -> String {
-    let (mut roots, above): (BTreeSet<_>, BTreeSet<_>) =
-        roots_of(inside, top).into_iter().partition(|root| root.starts_with(top));
-    // Where import paths begin above the project, a root would shorten them.
-    if !above.is_empty() {
-        roots.clear();
-    }
-    let names = |roots: BTreeSet<PathBuf>| roots.iter().map(|root| relative(root, top)).collect();
-    let roots = if has_roots {
-        line("roots", names(roots), ".")
-    } else {
-        format!("# {}", line("roots", names(likely_roots(inside, top)), "."))
-    };
-    let include = outside.iter().map(|unit| &unit.root).chain(&above).map(|root| relative(root, top)).collect();
-    format!("{WITH_ROOTS}{roots}\n{}", line("include", include, "third_party"))
-}
-
-/// Returns the folders at which the paths of the files begin. A record's subject has no path, so records get the folder that has them all.
-fn roots_of(units: &[&Unit], top: &Path) -> BTreeSet<PathBuf> {
-    let (records, others): (Vec<&Unit>, Vec<&Unit>) =
-        units.iter().partition(|unit| unit.root == top && unit.schema.own.record_name().is_some());
-    let mut roots: BTreeSet<_> = others.iter().map(|unit| unit.root.clone()).collect();
-    roots.extend(
-        folder_of_all(&records).filter(|folder| !roots.iter().any(|root| root != top && folder.starts_with(root))),
-    );
-    roots
-}
-
-/// Returns the roots to suggest: the folder of each language.
-fn likely_roots(units: &[&Unit], top: &Path) -> BTreeSet<PathBuf> {
-    let of =
-        |language| units.iter().copied().filter(|unit| unit.schema.own.schema_type == language).collect::<Vec<_>>();
-    let mut roots = roots_of(&of(SchemaType::Protobuf), top);
-    roots.extend([SchemaType::Avro, SchemaType::Json].into_iter().filter_map(|language| folder_of_all(&of(language))));
-    roots
-}
-
-fn folder_of_all(units: &[&Unit]) -> Option<PathBuf> {
-    let has_all = |folder: &&Path| units.iter().all(|unit| unit.schema.own.path().starts_with(folder));
-    units.first()?.schema.own.path().ancestors().skip(1).find(has_all).map(Path::to_owned)
-}
-
 fn rules_for_shared_subjects(units: &[&Unit], top: &Path) -> String {
     let mut owners = BTreeMap::<_, Vec<_>>::new();
-    for unit in units {
+    for unit in units.iter().filter(|unit| unit.settings.version.is_none() && !unit.has_listed_subjects) {
         owners.entry(&unit.subjects[0]).or_default().push(&unit.schema.own);
     }
     let mut rules = BTreeMap::new();

@@ -1,7 +1,7 @@
 //! The verdicts before the first write. A registrar gives them with the code that registers; for other registries they are made here.
 
 use super::defaults::changed_defaults;
-use super::{Action, Push, Step};
+use super::{Action, FoundVersion, Push, Step};
 use crate::registered;
 use crate::review::{Finding, SchemaReport, SubjectCheck, Verdict, is_incompatible};
 use crate::settings::Settings;
@@ -11,7 +11,7 @@ use registrar_api::Validation;
 use registrar_client::calls::{self, Setting, rules};
 use registrar_client::{Call, Error, Transport, is_unknown_route};
 use registrar_explain::{Advice, Advised, REGISTRY_FLAGS, SOURCE_FLAGS};
-use registrar_model::Mode;
+use registrar_model::{Level, Mode};
 use registrar_text::Command;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -62,6 +62,8 @@ impl Push<'_> {
         let requests = Requests::default();
         let changes = plan.iter_mut().filter(|step| step.is_change()).collect();
         self.by_depth("checking", changes, async |step| Box::pin(self.try_out(step, &requests)).await).await?;
+        self.warn_of_first_references(plan);
+        self.note_unnormalized(plan);
         if let count @ 1.. = requests.untried.get() {
             self.options.reporter.note(&format!("the registry made no dry run for {count} of the schemas, so its own rules, limits and accepted formats are not checked"));
         }
@@ -69,6 +71,40 @@ impl Push<'_> {
     }
 
     async fn try_out(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
+        self.check_step(step, requests).await?;
+        if let Some(found) = step.equivalent
+            && step.config().is_empty()
+            && let Some(cause) = step.take_refusal()
+        {
+            self.keep_equivalent(step, found, &cause);
+        }
+        Ok(())
+    }
+
+    /// The registry lacks the files before this one, so it judges everything except compatibility.
+    async fn check_version_file(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
+        let verdict = self.ask(step, requests).await?;
+        self.check_mode(step, requests).await?;
+        if step.action == Action::Refused {
+            return Ok(());
+        }
+        if verdict.as_ref().is_some_and(|verdict| !verdict.is_valid) {
+            let report = self.judge(step, verdict).await?;
+            step.refuse(report);
+            return Ok(());
+        }
+        self.compare_in_series(step).await?;
+        if step.is_forced() && verdict.is_some() {
+            // This fails without the permission to force.
+            self.ask(step, requests).await?;
+        } else if step.is_forced() {
+            let why = "this registry cannot force a break; give each major version its own subject with `subject = \"{path}-v{major}\"` in the rule";
+            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, Finding::new("CANNOT_FORCE", why)));
+        }
+        Ok(())
+    }
+
+    async fn check_step(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
         if step.version.is_some() {
             return self.check_mode(step, requests).await;
         }
@@ -80,9 +116,14 @@ impl Push<'_> {
         for warning in changed_defaults(unit) {
             self.options.reporter.warn(&format!("{}: {warning}", step.file));
         }
+        if unit.settings.version.is_some() {
+            return Box::pin(self.check_version_file(step, requests)).await;
+        }
         let mut verdict = self.ask(step, requests).await?;
         if let Some(Validation { is_new: Some(false), version: Some(version), id: Some(id), .. }) = verdict {
-            self.found(step, version, id).await?;
+            let found = FoundVersion::new(version, id);
+            let status = self.lookup(step).status_of_found(found, step.latest.unwrap_or(version)).await?;
+            self.apply_status(step, status).await?;
             if step.version.is_some() {
                 return self.check_mode(step, requests).await;
             }
@@ -116,7 +157,10 @@ impl Push<'_> {
         let mut body = self.body(step);
         let mut pending = Value::from(step.config());
         pending["schemas"] = self.pending_schemas(&step.subject, &unit.imports);
-        pending["force"] = step.accepted.is_some().into();
+        if unit.settings.version.is_some() {
+            pending["compatibility"] = Level::None.name().into();
+        }
+        pending["force"] = step.is_forced().into();
         pending["permittedWriter"] = self.options.is_dry_run.into();
         body["pending"] = pending;
         rules::validate(&step.subject, body).flag("normalize", unit.is_normalized())
@@ -126,7 +170,7 @@ impl Push<'_> {
     async fn ask(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
         let unit = &self.graph.units[step.unit];
         let call = self.validation(step);
-        let verdict = if step.accepted.is_some() {
+        let verdict = if step.is_forced() {
             // Without the permission to force, the push must end before its first write.
             Some(self.client.typed().call(call).await?)
         } else {

@@ -23,6 +23,8 @@ pub(crate) struct Unit {
     pub(crate) imports: Vec<(String, usize)>,
     /// The file before it in its series of versions.
     pub(crate) previous: Option<usize>,
+    /// The files after it, which need not be part of the push.
+    pub(super) later_files: Vec<LinkedSchema>,
     /// Whether it is stored with its imported types inside, and so has no references.
     pub(super) is_inline: bool,
     /// Whether a rule lists all its subjects.
@@ -80,6 +82,7 @@ impl Graph {
             let imports = if is_inline { Vec::new() } else { references_of(&mut readers[reader], &own)? };
             let previous = readers[reader].read_earlier_versions(&own)?.pop();
             graph.units[next].previous = previous.map(|previous| place_of(&mut graph.units, reader, previous));
+            graph.units[next].later_files = readers[reader].link_later_files(&own)?;
             graph.units[next].settings = settings;
             graph.units[next].is_inline = is_inline;
             roots.learn(&own, &imports);
@@ -315,6 +318,7 @@ impl Unit {
             schema: LinkedSchema::new(own, Vec::new()),
             imports: Vec::new(),
             previous: None,
+            later_files: Vec::new(),
             is_inline: false,
             has_listed_subjects: false,
             root: PathBuf::new(),

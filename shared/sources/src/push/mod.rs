@@ -5,14 +5,21 @@
 mod copies;
 mod defaults;
 mod dry_run;
+mod given;
 pub(crate) mod graph;
 mod pending;
 mod revert;
+mod series;
 mod single;
 mod spelling;
+mod status;
 mod step;
+mod warnings;
 
-pub use single::{GivenReference, Submission};
+pub use given::GivenReference;
+pub(crate) use series::is_compatible;
+pub use single::Submission;
+pub use status::{FileStatus, FoundVersion, compare_spelling, has_java_strings};
 pub use step::{Action, Step};
 
 use crate::registered::{self, cause_first};
@@ -20,7 +27,8 @@ use crate::review::{Finding, Review, SchemaReport, Verdict, level_in};
 use crate::search::{Listing, Search};
 use crate::tree::{FileTree, real_path};
 use graph::{Graph, Unit};
-use registrar_api::{ErrorCode, SchemaReference};
+use http::StatusCode;
+use registrar_api::SchemaReference;
 use registrar_client::calls::{self, Setting};
 use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Transport, Workers};
 use registrar_model::{Level, Policy, Subject};
@@ -34,8 +42,10 @@ use std::path::PathBuf;
 pub struct Push<'a> {
     client: &'a RegistryClient,
     graph: Graph,
-    /// The version that each subject has of its schema.
-    versions: RefCell<HashMap<String, u32>>,
+    /// The version of each registered schema, by the place of its unit and its subject.
+    versions: RefCell<HashMap<(usize, String), u32>>,
+    /// False for the imports of `register`, for which a producer's spelling is enough, and which no hazard refuses.
+    is_push: bool,
     options: PushOptions,
     review: Review,
 }
@@ -85,14 +95,14 @@ fn reference(user: &str, name: &str, target: &str, version: u32) -> SchemaRefere
 }
 
 /// Through an alias, two files can mean one subject.
-fn refuse_shared_aliases(steps: &mut [Step]) {
+fn refuse_shared_aliases(steps: &mut [Step], units: &[Unit]) {
     let (aliased, direct): (Vec<_>, Vec<_>) = steps.iter_mut().partition(|step| step.alias_of.is_some());
-    let mut owners: HashMap<_, _> =
-        direct.iter().map(|step| (Subject::parse(&step.subject), step.file.clone())).collect();
+    let mut owners: HashMap<_, _> = direct.iter().map(|step| (Subject::parse(&step.subject), step.unit)).collect();
     for step in aliased {
         let Some(target) = step.alias_of.clone() else { continue };
-        let first = owners.entry(target.clone()).or_insert_with(|| step.file.clone());
-        if *first != step.file {
+        let owner = &units[*owners.entry(target.clone()).or_insert(step.unit)];
+        if !owner.may_share_subject(&units[step.unit]) {
+            let first = &owner.schema.own.label;
             let why = format!(
                 "{} is an alias of {target}, which is also the subject of {first}; exclude one of the files",
                 step.subject
@@ -110,10 +120,22 @@ impl<'a> Push<'a> {
         paths: &[PathBuf],
         options: PushOptions,
     ) -> Result<Self, Error> {
+        search.report_exclusions(options.reporter)?;
         let mut graph = read_tree(search, paths, options.reporter)?;
         graph.mark_copies(search, Vec::new())?;
         graph.refuse_unreachable_imports();
-        Ok(Self { client, graph, versions: RefCell::default(), options, review: Review::new(options.reporter) })
+        Ok(Self::of_graph(client, graph, options))
+    }
+
+    fn of_graph(client: &'a RegistryClient, graph: Graph, options: PushOptions) -> Self {
+        Self {
+            client,
+            graph,
+            versions: RefCell::default(),
+            is_push: true,
+            options,
+            review: Review::new(options.reporter),
+        }
     }
 
     /// Returns a step for each subject, imports first. It writes nothing, and leaves the verdicts to [`Self::dry_run`].
@@ -134,7 +156,7 @@ impl<'a> Push<'a> {
         steps.sort_by_cached_key(|step| (self.graph.units[step.unit].depth, step.subject.clone()));
         let open = steps.iter_mut().filter(|step| step.action != Action::Refused).collect();
         self.by_depth("comparing", open, async |step| self.compare(step).await).await?;
-        refuse_shared_aliases(&mut steps);
+        refuse_shared_aliases(&mut steps, &self.graph.units);
         Ok(steps)
     }
 
@@ -196,54 +218,40 @@ impl<'a> Push<'a> {
 
     fn body(&self, step: &Step) -> Value {
         let unit = &self.graph.units[step.unit];
-        let mut body = unit.settings.complete(unit.schema.own.request(&self.references(&step.subject, &unit.imports)));
+        let mut body = unit.settings.complete(unit.sent_text().request(&self.references(&step.subject, &unit.imports)));
         if step.restores.is_some() {
             body["version"] = revert::NEXT_VERSION.into();
+        } else if let Some(version) = step.explicit_version {
+            body["version"] = version.into();
         }
         body
-    }
-
-    /// Returns the version and id of a schema in a subject. Another tool may have registered it without normalizing.
-    async fn look_up(&self, unit: &Unit, subject: &str, body: &Value) -> Result<Option<(u32, u32)>, Error> {
-        let mut newest = None;
-        for normalize in [false].into_iter().chain(unit.is_normalized().then_some(true)) {
-            let call = calls::look_up(subject, body.clone()).flag("normalize", normalize);
-            let found = match registered::find(self.client, subject, call).await {
-                // It has no text that it cannot read. The dry run gives the reason.
-                Err(Error { kind: ErrorKind::Refused { code: Some(ErrorCode::InvalidSchema), .. }, .. }) => None,
-                found => found?,
-            };
-            newest = newest.max(found.map(|found| (found.version, found.id)));
-        }
-        Ok(newest)
     }
 
     async fn compare(&self, step: &mut Step) -> Result<(), Error> {
         let (unit, subject) = (&self.graph.units[step.unit], step.subject.clone());
         let config = registered::config(self.client, &subject).await;
         step.alias_of = config.as_ref().ok().and_then(|config| registered::alias_in(config, &subject));
-        let level = if unit.is_copy { None } else { self.level_to_set(unit, &subject, config)? };
-        step.level = level.map(Level::name);
-
-        if let Some(wanted) = unit.settings.policy.map(Policy::name) {
-            let config = registered::config(self.client, &subject).await?;
-            step.policy = (config["compatibilityPolicy"] != wanted).then_some(wanted);
+        if unit.previous.is_some_and(|previous| self.graph.units[previous].subjects.contains(&subject)) {
+            // The first file of a series creates and configures the subject.
+            step.action = Action::Update;
+        } else if !unit.is_copy {
+            step.level = self.level_to_set(unit, &subject, config)?.map(Level::name);
+            if let Some(wanted) = unit.settings.policy.map(Policy::name) {
+                let config = registered::config(self.client, &subject).await?;
+                step.policy = (config["compatibilityPolicy"] != wanted).then_some(wanted);
+            }
         }
         let Some(latest) = registered::latest(self.client, &subject).await? else { return Ok(()) };
         step.latest = Some(latest.version);
+        step.had_references = !latest.references.is_empty();
+        step.had_rules = latest.rule_set.is_some();
         step.action = Action::Update;
-        if !self.are_registered(&unit.imports) || !unit.schema.parsed().is_ok_and(|one| one.validate(false).is_ok()) {
-            return Ok(());
-        }
-        let found = match self.look_up(unit, &subject, &self.body(step)).await? {
-            None => Box::pin(self.respelled(step, &latest)).await?,
-            found => found,
-        };
-        if let Some((version, id)) = found {
-            if let Some(Finding { message: why, .. }) = unit.missing_imports() {
-                self.options.reporter.warn(&format!("{}: {why}", step.file));
-            }
-            self.found(step, version, id).await?;
+        let status = Box::pin(self.lookup(step).status(&latest)).await?;
+        Box::pin(self.apply_status(step, status)).await?;
+        if step.version.is_some()
+            && let Some(finding) = unit.missing_imports()
+        {
+            self.options.reporter.warn(&format!("{}: {}", step.file, finding.message));
         }
         Ok(())
     }
@@ -280,24 +288,36 @@ impl<'a> Push<'a> {
         if step.version.is_some() {
             return Ok(());
         }
-        let body = self.body(step);
-        let call = calls::register(subject, body.clone())
-            .flag("force", step.accepted.is_some())
+        // An import may have stayed in a producer's spelling, and then a lookup may find this file as it is.
+        if step.equivalent.is_some()
+            && let Some(found) = self.lookup(step).find().await?
+            && !found.is_unnormalized
+        {
+            self.keep_version(step, found);
+            return Ok(());
+        }
+        let call = calls::register(subject, self.body(step))
+            .flag("force", step.is_forced())
             .flag("normalize", unit.is_normalized());
-        let answer = self.client.typed().call(call.whole()).await.map_err(cause_first)?.json;
+        let answer = match (self.client.typed().call(call.whole()).await, step.equivalent) {
+            (Err(Error { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }), Some(found)) => {
+                self.keep_equivalent(step, found, &message);
+                return Ok(());
+            }
+            (answer, _) => answer.map_err(cause_first)?.json,
+        };
         step.is_written = true;
         for warning in answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
             self.options.reporter.warn(&format!("{}: {warning}", step.file));
         }
         let number = |name: &str| answer[name].as_u64().and_then(|number| u32::try_from(number).ok());
         // Most registries answer a registration with the id alone.
-        let (version, id) = match number("version").zip(number("id")) {
-            Some(found) => found,
-            None if step.restores.is_some() => self.restored(step).await?,
-            None => self.look_up(unit, subject, &body).await?.ok_or("it is not found after its registration")?,
+        let found = match number("version").zip(number("id")) {
+            Some((version, id)) => FoundVersion::new(version, id),
+            None if step.restores.is_some() || step.explicit_version.is_some() => self.restored(step).await?,
+            None => self.lookup(step).find().await?.ok_or("it is not found after its registration")?,
         };
-        self.versions.borrow_mut().insert(subject.clone(), version);
-        (step.version, step.id) = (Some(version), Some(id));
+        self.record_version(step, found);
         Ok(())
     }
 }

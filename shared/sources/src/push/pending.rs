@@ -9,16 +9,26 @@ use std::collections::HashSet;
 const PENDING_VERSION: u32 = i32::MAX.cast_unsigned();
 
 impl Push<'_> {
+    pub(super) fn registered_version(&self, place: usize, subject: &str) -> Option<u32> {
+        self.versions.borrow().get(&(place, subject.to_owned())).copied()
+    }
+
+    /// The files of a series share a subject, so each needs a number of its own.
+    fn pending_version(&self, place: usize) -> u32 {
+        self.graph.earlier_versions(&self.graph.units[place]).fold(PENDING_VERSION, |number, _| number - 1)
+    }
+
     pub(super) fn are_registered(&self, imports: &[(String, usize)]) -> bool {
-        imports.iter().all(|(name, to)| self.versions.borrow().contains_key(self.graph.subject_of(name, *to)))
+        imports.iter().all(|(name, to)| self.registered_version(*to, self.graph.subject_of(name, *to)).is_some())
     }
 
     pub(super) fn references(&self, user: &str, imports: &[(String, usize)]) -> Vec<SchemaReference<'static>> {
-        let versions = self.versions.borrow();
-        let targets = imports.iter().map(|(name, to)| (name, self.graph.subject_of(name, *to)));
-        targets
-            .map(|(name, target)| reference(user, name, target, *versions.get(target).unwrap_or(&PENDING_VERSION)))
-            .collect()
+        let refer = |(name, place): &(String, usize)| {
+            let target = self.graph.subject_of(name, *place);
+            let version = self.registered_version(*place, target).unwrap_or_else(|| self.pending_version(*place));
+            reference(user, name, target, version)
+        };
+        imports.iter().map(refer).collect()
     }
 
     /// Returns the imports, direct or not, that the registry lacks.
@@ -26,11 +36,14 @@ impl Push<'_> {
         let (mut waiting, mut seen, mut all) = (Vec::from_iter(imports), HashSet::new(), Vec::new());
         while let Some((name, place)) = waiting.pop() {
             let (unit, subject) = (&self.graph.units[*place], self.graph.subject_of(name, *place));
-            if !self.versions.borrow().contains_key(subject) && seen.insert(subject) {
+            let version = self.pending_version(*place);
+            if self.registered_version(*place, subject).is_none() && seen.insert((subject, version)) {
+                let sent = unit.sent_text();
+                let normalized = if unit.is_inline { None } else { unit.normalized_text() };
                 all.push(json!({
-                    "subject": reference(user, name, subject, PENDING_VERSION).subject,
-                    "version": PENDING_VERSION,
-                    "schema": unit.normalized_text().unwrap_or(&unit.schema.own.text),
+                    "subject": reference(user, name, subject, version).subject,
+                    "version": version,
+                    "schema": normalized.unwrap_or(&sent.text),
                     "references": self.references(subject, &unit.imports),
                 }));
                 waiting.extend(&unit.imports);

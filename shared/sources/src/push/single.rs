@@ -1,36 +1,24 @@
 //! One file for a given subject, as `register`, `lookup` and `check --subject` send it, with the files that it uses.
 
+use super::given::{GivenReference, numbered};
 use super::graph::{Graph, references_of};
+use super::status::{FileLookup, FileStatus, FoundVersion};
 use super::step::{Action, Step};
+use super::warnings::first_references_warning;
 use super::{Push, PushOptions};
-use registrar_formats::review::Likeness;
-
 use crate::registered::{self, cause_first};
-use crate::review::Finding;
-use crate::review::{Review, SchemaReport, Style, SubjectCheck, Verdict};
+use crate::review::{Finding, Review, SchemaReport, Style, SubjectCheck, Verdict};
 use crate::search::{Listing, Search, outermost};
-use crate::settings::{Settings, normal_text};
+use crate::settings::Settings;
 use crate::text::{Import, LinkedSchema, SchemaText};
 use crate::tree::FileTree;
 use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
-use registrar_client::{Call, Error, ErrorKind, RegistryClient, Reporter, Transport, Workers, calls};
+use registrar_client::{Call, Error, ErrorKind, RegistryClient, Reporter, Silent, Transport, Workers, calls};
 use registrar_explain::missing::Lookup;
 use registrar_model::{Reference, SchemaType, Subject};
 use serde_json::{Value, json};
-use std::cell::RefCell;
 use std::path::Path;
 use std::rc::Rc;
-
-/// A registered schema that the user names as a reference.
-#[derive(Clone, Debug)]
-pub struct GivenReference {
-    /// The name in the text.
-    pub name: String,
-    /// The subject.
-    pub subject: String,
-    /// `None` for the latest.
-    pub version: Option<i32>,
-}
 
 /// A schema with its references: those that the user gives, and the local files for all other names.
 pub struct Submission<'a> {
@@ -41,6 +29,8 @@ pub struct Submission<'a> {
     local: Vec<(String, usize)>,
     imports: Push<'a>,
     settings: Settings,
+    /// Under a rule with `versions`: the file, followed by the earlier ones of its series.
+    series: Option<Push<'a>>,
 }
 
 fn only_schema(listing: &Listing<'_>) -> Result<Rc<SchemaText>, Error> {
@@ -52,45 +42,6 @@ fn only_schema(listing: &Listing<'_>) -> Result<Rc<SchemaText>, Error> {
 
 fn can_normalize_protobuf(schema: &LinkedSchema) -> bool {
     schema.own.schema_type == SchemaType::Protobuf && schema.parsed().is_ok_and(|one| one.normalized().is_ok())
-}
-
-async fn numbered(
-    client: &RegistryClient,
-    user: &str,
-    given: &[GivenReference],
-) -> Result<Vec<SchemaReference<'static>>, Error> {
-    let mut all = Vec::new();
-    for GivenReference { name, subject, version } in given.iter().cloned() {
-        let mut one = Reference { name, subject, version: version.unwrap_or(-1) };
-        // Not every registry takes -1 for the latest.
-        if version.is_none() {
-            let target = one.target(Subject::parse(user).context()).to_string();
-            let missing = || {
-                ErrorKind::NotFound.because(format!("the reference {} needs {target}, which has no version", one.name))
-            };
-            one.version = registered::latest(client, &target).await?.ok_or_else(missing)?.version.cast_signed();
-        }
-        all.push(SchemaReference { name: one.name.into(), subject: one.subject.into(), version: one.version });
-    }
-    Ok(all)
-}
-
-impl GivenReference {
-    /// Returns a schema with these references. Its local imports stay only if it needs them too.
-    pub async fn link(
-        client: &RegistryClient,
-        subject: &str,
-        given: &[Self],
-        schema: LinkedSchema,
-    ) -> Result<LinkedSchema, Error> {
-        if given.is_empty() {
-            return Ok(schema);
-        }
-        let registered = numbered(client, subject, given).await?;
-        let references = client.referenced_texts(Some(subject), registered.clone()).await?;
-        let linked = LinkedSchema::with_registered(Rc::clone(&schema.own), registered, references);
-        Ok(if linked.validated().is_ok() { linked } else { linked.and_imports(&schema.imports) })
-    }
 }
 
 impl<'a> Submission<'a> {
@@ -118,8 +69,27 @@ impl<'a> Submission<'a> {
         }
         let mut imports: Vec<Import> = if is_complete { Vec::new() } else { references_of(&mut reader, &own)? };
         imports.retain(|one| !is_given(&one.name));
+        let settings = search.project.settings_of(&own);
+        if own.schema_type == SchemaType::Avro && settings.inline == Some(true) && given.is_empty() {
+            schema = reader.link(Rc::clone(&own))?;
+            imports.clear();
+        }
+        let options = PushOptions { parallel: Workers::USUAL, allows_older: true, is_dry_run: false, reporter };
+        let context = Subject::parse(subject).context().clone();
+        let mut series = None;
+        if settings.version.is_some() && given.is_empty() {
+            let graph = Graph::new(
+                std::slice::from_mut(&mut reader),
+                vec![(0, Rc::clone(&own))],
+                &search.project,
+                context.clone(),
+            )?;
+            if graph.units[0].subjects.iter().any(|name| name == subject) {
+                series = Some(Push::of_graph(client, graph, options));
+            }
+        }
         let tops = imports.iter().map(|one| (0, Rc::clone(&one.schema))).collect();
-        let mut graph = Graph::new(&mut [reader], tops, &search.project, Subject::parse(subject).context().clone())?;
+        let mut graph = Graph::new(&mut [reader], tops, &search.project, context)?;
         let place_of =
             |one: &Import| graph.units.iter().position(|unit| unit.schema.own.identity() == one.schema.identity());
         let local: Vec<_> = imports.iter().filter_map(|one| Some((one.name.clone(), place_of(one)?))).collect();
@@ -134,16 +104,8 @@ impl<'a> Submission<'a> {
         graph.refuse_shared_subjects();
         graph.mark_copies(search, local.iter().map(|(_, to)| (own.path().to_owned(), *to)).collect())?;
         let schema = schema.and_imports(&graph.texts_behind(&local));
-        let options = PushOptions { parallel: Workers::USUAL, allows_older: true, is_dry_run: false, reporter };
-        let imports = Push { client, graph, versions: RefCell::default(), options, review: Review::new(reporter) };
-        Ok(Self {
-            subject: subject.to_owned(),
-            schema,
-            given,
-            local,
-            imports,
-            settings: search.project.settings_of(&own),
-        })
+        let imports = Push { is_push: false, ..Push::of_graph(client, graph, options) };
+        Ok(Self { subject: subject.to_owned(), schema, given, local, imports, settings, series })
     }
 
     /// Returns the schema with the texts of all its references.
@@ -167,7 +129,64 @@ impl<'a> Submission<'a> {
     }
 
     fn pending_body(&self) -> Value {
-        self.schema.own.request(&self.references())
+        let inlined = if self.is_inline() { self.schema.inlined() } else { None };
+        inlined.as_ref().unwrap_or(&self.schema).own.request(&self.references())
+    }
+
+    /// References that the user gives on the command line stay references.
+    fn is_inline(&self) -> bool {
+        self.settings.inline == Some(true) && self.given.is_empty()
+    }
+
+    fn is_normalized_by_push(&self) -> bool {
+        self.settings.normalize.unwrap_or_else(|| can_normalize_protobuf(&self.schema))
+    }
+
+    fn lookup<'s>(&'s self, file: &'s LinkedSchema, settings: &'s Settings) -> FileLookup<'s> {
+        FileLookup {
+            client: self.imports.client,
+            subject: &self.subject,
+            file,
+            settings,
+            body: self.body().map(|body| settings.complete(body)),
+            normalize: self.is_normalized_by_push(),
+        }
+    }
+
+    async fn status_with(&self, settings: &Settings) -> Result<FileStatus, Error> {
+        let Some(latest) = registered::latest(self.imports.client, &self.subject).await? else {
+            return Ok(FileStatus::Changed);
+        };
+        Box::pin(self.lookup(&self.linked().await?, settings).status(&latest)).await
+    }
+
+    /// Returns what a push would find for this file in the subject.
+    pub async fn status(mut self) -> Result<FileStatus, Error> {
+        self.imports.is_push = true;
+        self.imports.plan().await?;
+        self.status_with(&self.settings).await
+    }
+
+    /// Unlike `push`, `register` sends no level, policy, metadata or rules of the project.
+    fn settings_of_registration(&self) -> Settings {
+        Settings { level: None, policy: None, metadata: None, rules: None, ..self.settings.clone() }
+    }
+
+    async fn warn_of_first_references(&self) {
+        if self.schema.own.schema_type != SchemaType::Avro
+            || self.settings.inline.is_some()
+            || self.references().is_empty()
+        {
+            return;
+        }
+        let is_first = match registered::latest(self.imports.client, &self.subject).await {
+            Ok(Some(latest)) => latest.references.is_empty(),
+            // The user has asked for the given references, and no earlier version is known to be whole.
+            Ok(None) | Err(_) => !self.local.is_empty(),
+        };
+        if is_first {
+            self.imports.options.reporter.warn(&first_references_warning(&[&self.subject]));
+        }
     }
 
     /// Judges the schema as a push would. With a level or policy of its own, `check` judges compatibility alone.
@@ -175,6 +194,9 @@ impl<'a> Submission<'a> {
         let schema = self.linked().await?;
         let settings = self.settings.clone();
         let subject = self.subject.clone();
+        if let Some(mut series) = self.series.take() {
+            return Box::pin(series.check_one_version(&subject, review)).await;
+        }
         let mut check =
             SubjectCheck { settings: settings.clone(), ..SubjectCheck::new(self.imports.client, &subject, review) };
         if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
@@ -186,11 +208,13 @@ impl<'a> Submission<'a> {
             _ => None,
         };
         let old = self.imports.predecessor(&self.subject, &settings, &schema).await?;
-        let known = verdict.as_ref().filter(|one| one.is_new == Some(false)).and_then(|one| one.version);
-        if let Some(version) = known
-            && old.as_ref().is_some_and(|old| {
-                normal_text(old) != normal_text(&schema) && old.likeness_to(&schema) == Likeness::Different
-            })
+        let known = verdict.as_ref().filter(|one| one.is_new == Some(false)).and_then(|one| one.version.zip(one.id));
+        if let Some((version, id)) = known
+            && settings.name.is_some()
+            && settings.version.is_none()
+            && let Some(latest) = registered::latest(self.imports.client, &subject).await?
+            && let FileStatus::Older(_) =
+                self.lookup(&schema, &settings).status_of_found(FoundVersion::new(version, id), latest.version).await?
             && settings.acceptance(old.as_ref(), &schema).is_none()
         {
             let origin = self.imports.origin_of_latest(&self.subject).await?;
@@ -213,8 +237,7 @@ impl<'a> Submission<'a> {
         let mut body = check.settings.complete(self.pending_body());
         body["pending"] = check.pending();
         body["pending"]["schemas"] = self.imports.pending_schemas(&self.subject, &self.local);
-        let normalize = self.settings.normalize.unwrap_or_else(|| can_normalize_protobuf(&self.schema));
-        calls::rules::validate(&self.subject, body).flag("normalize", normalize)
+        calls::rules::validate(&self.subject, body).flag("normalize", self.is_normalized_by_push())
     }
 
     /// Returns `None` if the registry has no dry run, or if that says nothing about compatibility, as in a read-only copy.
@@ -301,6 +324,7 @@ impl<'a> Submission<'a> {
     pub async fn register(&mut self, normalize: bool) -> Result<Value, Error> {
         self.check_converted()?;
         let (client, reporter) = (self.imports.client, self.imports.options.reporter);
+        self.warn_of_first_references().await;
         let mut plan = self.imports.plan().await?;
         self.imports.dry_run(&mut plan).await?;
         if plan.iter().any(Step::is_change) || plan.iter().any(|step| step.action == Action::Refused) {
@@ -309,7 +333,10 @@ impl<'a> Submission<'a> {
             plan.iter().filter_map(Step::written).for_each(|line| reporter.note(&line));
             written?;
         }
-        let body = self.body().ok_or("an import is not found after its registration")?;
+        let mut body = self.body().ok_or("an import is not found after its registration")?;
+        if self.is_inline() && self.status_with(&self.settings_of_registration()).await? == FileStatus::NotInline {
+            body["version"] = self.imports.next_version(&self.subject).await?.into();
+        }
         let normalize = normalize || self.is_pushed(&body).await;
         let call = calls::register(&self.subject, body).flag("normalize", normalize);
         let response = client.typed().respond(&call).await?;

@@ -1,13 +1,12 @@
-//! A producer registers a file in its own spelling. Such a version counts as that file.
+//! What a push does with the status of a file, above all where a producer has registered it in its own spelling.
 
-use super::{Push, Step};
+use super::status::{FileLookup, FileStatus, FoundVersion, compare_spelling};
+use super::{Action, Push, Step};
 use crate::registered::{self, Depth};
 use crate::settings::Settings;
-use crate::text::{LinkedSchema, SchemaText};
-use registrar_api::Schema;
+use crate::text::LinkedSchema;
 use registrar_client::{Error, calls};
-use registrar_formats::review::{JAVA_STRING, Likeness, enums_with_moved_default};
-use registrar_model::SchemaType;
+use registrar_formats::review::Likeness;
 use serde_json::Value;
 use std::cell::Cell;
 
@@ -15,68 +14,96 @@ use std::cell::Cell;
 const MAX_READ: usize = 20;
 
 impl Push<'_> {
-    async fn likeness_of(&self, step: &Step, version: u32) -> Result<Likeness, Error> {
-        let (registered, file) =
-            (registered::numbered(self.client, &step.subject, version).await?, &self.graph.units[step.unit].schema);
-        let likeness = registered.likeness_to(file);
-        if likeness == Likeness::Different {
-            return Ok(likeness);
-        }
-        // Normalizing sorts the constants of an enum, but no client puts another one first.
-        let (moved, moved_in_file) =
-            (enums_with_moved_default(&registered.parsed()?), enums_with_moved_default(&file.parsed()?));
-        Ok(if moved.iter().all(|name| moved_in_file.contains(name)) { likeness } else { Likeness::Different })
-    }
-
-    /// Nothing tells the options that a producer has dropped from those that an author has removed, so the user is warned.
-    pub(super) async fn stands_for_file(&self, step: &Step, latest: u32) -> Result<bool, Error> {
-        let likeness = self.likeness_of(step, latest).await?;
-        if likeness == Likeness::Stripped {
-            self.options.reporter.warn(&format!(
-                "{}: version {latest} of {} lacks its custom options, as a producer's does; to get them back, change the file or delete that version",
-                step.file, step.subject
-            ));
-        }
-        Ok(likeness != Likeness::Different)
-    }
-
-    /// Returns the version and id of a file that no lookup finds.
-    pub(super) async fn respelled(&self, step: &Step, latest: &Schema<'_>) -> Result<Option<(u32, u32)>, Error> {
+    pub(super) fn lookup<'a>(&'a self, step: &'a Step) -> FileLookup<'a> {
         let unit = &self.graph.units[step.unit];
-        if unit.is_copy {
-            return self.original_of_copy(step).await;
+        FileLookup {
+            client: self.client,
+            subject: &step.subject,
+            file: &unit.schema,
+            settings: &unit.settings,
+            body: self.are_registered(&unit.imports).then(|| self.body(step)),
+            normalize: unit.is_normalized(),
         }
-        // Any other difference in spelling is an edit of the author.
-        let may_be_of_client = match unit.schema.own.schema_type {
-            SchemaType::Avro => latest.schema.contains(JAVA_STRING) && !unit.schema.own.text.contains(JAVA_STRING),
-            SchemaType::Protobuf => unit.is_normalized(),
-            SchemaType::Json => false,
-        };
-        let has_contract = unit.settings.metadata.is_some() || unit.settings.rules.is_some();
-        let is_file = may_be_of_client && !has_contract && self.is_same(step, latest).await?;
-        Ok(is_file.then_some((latest.version, latest.id)))
     }
 
-    /// The owner's version may have metadata, which a copy lacks.
-    async fn original_of_copy(&self, step: &Step) -> Result<Option<(u32, u32)>, Error> {
-        for number in self.client.list(calls::versions(&step.subject)).await?.iter().rev().take(MAX_READ) {
+    /// Decides whether the step writes a version.
+    pub(super) async fn apply_status(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        match status {
+            FileStatus::Latest(found) => self.keep_version(step, found),
+            FileStatus::FollowedByEquivalent { found, lacks_options } => {
+                // Nothing tells the options that a producer has dropped from those that an author has removed.
+                if lacks_options {
+                    self.options.reporter.warn(&format!(
+                        "{}: version {} of {} lacks its custom options, as a producer's does; to get them back, change the file or delete that version",
+                        step.file, step.latest.unwrap_or_default(), step.subject
+                    ));
+                }
+                self.keep_version(step, found);
+            }
+            FileStatus::OnlyEquivalent(found) if !self.is_push => self.keep_version(step, found),
+            FileStatus::OnlyEquivalent(found) if unit.is_copy => {
+                self.keep_equivalent(step, found, "it is a copy under `include`")
+            }
+            FileStatus::OnlyEquivalent(found) => step.equivalent = Some(found),
+            FileStatus::Older(found) if unit.settings.version.is_some() => self.keep_version(step, found),
+            FileStatus::Older(found) => self.plan_revert(step, found).await?,
+            FileStatus::NotInline | FileStatus::Changed if self.keeps_registered_contract(step) => {
+                if let Some(found) = self.find_equivalent(step).await? {
+                    self.keep_version(step, found);
+                }
+            }
+            FileStatus::NotInline => step.explicit_version = Some(self.next_version(&step.subject).await?),
+            FileStatus::Changed => {}
+        }
+        Ok(())
+    }
+
+    /// A registry treats an Avro schema with its types inline as the one with references, unless the request names a new version.
+    pub(super) async fn next_version(&self, subject: &str) -> Result<u32, Error> {
+        let numbers = self.client.list(calls::versions(subject).flag("deleted", true)).await?;
+        Ok(numbers.into_iter().max().unwrap_or_default().saturating_add(1))
+    }
+
+    pub(super) fn keep_version(&self, step: &mut Step, found: FoundVersion) {
+        step.action = Action::Unchanged;
+        self.record_version(step, found);
+    }
+
+    pub(super) fn record_version(&self, step: &mut Step, found: FoundVersion) {
+        self.versions.borrow_mut().insert((step.unit, step.subject.clone()), found.version);
+        step.version = Some(found.version);
+        step.id = Some(found.id);
+        step.is_unnormalized = found.is_unnormalized;
+    }
+
+    /// Lets a producer's version stand for a file that may not be registered.
+    pub(super) fn keep_equivalent(&self, step: &mut Step, found: FoundVersion, cause: &str) {
+        self.options.reporter.warn(&format!(
+            "a lookup of {} finds nothing, because version {} of {} has a producer's spelling; the file is not registered: {cause}",
+            step.file, found.version, step.subject
+        ));
+        self.keep_version(step, found);
+    }
+
+    /// A copy lacks the metadata of its owner. In a series, new metadata and rules go to the newest file alone.
+    fn keeps_registered_contract(&self, step: &Step) -> bool {
+        let unit = &self.graph.units[step.unit];
+        (unit.is_copy || !unit.later_files.is_empty()) && self.are_registered(&unit.imports)
+    }
+
+    async fn find_equivalent(&self, step: &Step) -> Result<Option<FoundVersion>, Error> {
+        let lookup = self.lookup(step);
+        let most = if lookup.settings.version.is_some() { usize::MAX } else { MAX_READ };
+        for number in self.client.list(calls::versions(&step.subject)).await?.iter().rev().take(most) {
             let call = calls::version(&step.subject, number).flag("deleted", true);
             if let Some(version) = registered::find(self.client, &step.subject, call).await?
-                && self.is_same(step, &version).await?
+                && lookup.is_equivalent(&version).await?
             {
-                return Ok(Some((version.version, version.id)));
+                return Ok(Some(FoundVersion::of(&version)));
             }
         }
         Ok(None)
-    }
-
-    async fn is_same(&self, step: &Step, version: &Schema<'_>) -> Result<bool, Error> {
-        let file = &self.graph.units[step.unit].schema;
-        // Its references are many calls away, so its own text is tried first, with the imports of the file.
-        let own = SchemaText::new(String::new(), file.own.schema_type, version.schema.to_string());
-        let imports = if version.references.is_empty() { Vec::new() } else { file.imports.to_vec() };
-        Ok(LinkedSchema::new(own.into(), imports).likeness_to(file) == Likeness::Same
-            && self.likeness_of(step, version.version).await? == Likeness::Same)
     }
 
     /// Returns the version that an accepted change must follow: the latest, as its author has spelled it, since git has that text.
@@ -101,7 +128,9 @@ impl Push<'_> {
             else {
                 break;
             };
-            if found.as_ref().is_some_and(|later| later.likeness_to(&earlier) == Likeness::Different) {
+            if let Some(later) = &found
+                && compare_spelling(later, &earlier)? == Likeness::Different
+            {
                 break;
             }
             found = Some(earlier);

@@ -1,5 +1,6 @@
 //! One line of the plan of a push.
 
+use super::status::FoundVersion;
 use crate::review::{Finding, SchemaReport, Style, explained_lines, merge_causes};
 use registrar_explain::Advised;
 use registrar_model::Subject;
@@ -26,6 +27,7 @@ pub enum Action {
 /// A schema under one subject.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Step {
     #[serde(skip)]
     pub(super) unit: usize,
@@ -47,6 +49,24 @@ pub struct Step {
     /// The older version whose text becomes the latest again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) restores: Option<u32>,
+    /// Whether it is forced, because the registry would compare it with a file of another major version, or with a later one.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) permitted_break: bool,
+    /// The version in which a producer has spelled the file.
+    #[serde(skip)]
+    pub(super) equivalent: Option<FoundVersion>,
+    /// The number that the request must name to get a new version.
+    #[serde(skip)]
+    pub(super) explicit_version: Option<u32>,
+    /// Whether a lookup finds it only without normalizing.
+    #[serde(skip)]
+    pub(super) is_unnormalized: bool,
+    /// Whether the latest version has references.
+    #[serde(skip)]
+    pub(super) had_references: bool,
+    /// Whether the latest version has rules.
+    #[serde(skip)]
+    pub(super) had_rules: bool,
     /// The latest version before the push.
     pub(super) latest: Option<u32>,
     pub(super) version: Option<u32>,
@@ -57,7 +77,7 @@ pub struct Step {
     pub(super) is_level_written: bool,
     findings: Vec<Finding>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    warnings: Vec<Finding>,
+    pub(super) warnings: Vec<Finding>,
     #[serde(flatten)]
     advice: Advised,
 }
@@ -74,6 +94,12 @@ impl Step {
             policy: None,
             accepted: None,
             restores: None,
+            permitted_break: false,
+            equivalent: None,
+            explicit_version: None,
+            is_unnormalized: false,
+            had_references: false,
+            had_rules: false,
             latest: None,
             version: None,
             id: None,
@@ -99,7 +125,28 @@ impl Step {
 
     /// Returns whether it neither forces a version nor brings back an older text.
     pub fn is_routine(&self) -> bool {
-        self.accepted.is_none() && self.restores.is_none()
+        !self.is_forced() && self.restores.is_none() && self.equivalent.is_none()
+    }
+
+    pub(super) fn is_forced(&self) -> bool {
+        self.accepted.is_some() || self.permitted_break
+    }
+
+    /// Returns whether it is still to register a version.
+    pub(super) fn adds_version(&self) -> bool {
+        matches!(self.action, Action::Create | Action::Update)
+    }
+
+    fn purpose(&self) -> &'static str {
+        if self.permitted_break {
+            ", as a break that its version number permits"
+        } else if self.explicit_version.is_some() {
+            ", with its types inline"
+        } else if self.equivalent.is_some() {
+            ", so that a lookup finds it"
+        } else {
+            ""
+        }
     }
 
     /// Refuses the step if the report has findings.
@@ -108,6 +155,14 @@ impl Step {
         if !report.findings.is_empty() {
             (self.action, self.findings) = (Action::Refused, report.findings);
         }
+    }
+
+    /// Returns the first cause of a refusal, and forgets the refusal's report.
+    pub(super) fn take_refusal(&mut self) -> Option<String> {
+        let cause = std::mem::take(&mut self.findings).into_iter().next()?;
+        self.warnings.clear();
+        self.advice = Advised::default();
+        Some(cause.message)
     }
 
     fn settings(&self) -> impl Iterator<Item = String> {
@@ -123,8 +178,7 @@ impl Step {
 
     /// Returns whether it writes a version or a setting.
     pub fn is_change(&self) -> bool {
-        self.action != Action::Refused
-            && (matches!(self.action, Action::Create | Action::Update) || self.settings().next().is_some())
+        self.action != Action::Refused && (self.adds_version() || self.settings().next().is_some())
     }
 
     /// Returns its lines in the plan, which are none if nothing is to be done or said.
@@ -135,7 +189,7 @@ impl Step {
             if style.is_for_person() && file.ends_with(subject) { String::new() } else { format!(" from {file}") };
         let what = match self.action {
             Action::Create => Some(format!("create{from}")),
-            Action::Update => Some(format!("update{from}")),
+            Action::Update => Some(format!("update{from}{}", self.purpose())),
             Action::Unchanged => None,
             Action::Older => Some(format!("{file} equals version {version}, but the latest stays {latest}")),
             Action::Refused if from.is_empty() => Some("refused".to_owned()),

@@ -1,0 +1,39 @@
+//! The text of a first `registrar.toml`, and how it takes the place of the files that `pull` has written.
+
+use crate::tree::{real_path, relative};
+use registrar_client::{Error, Reporter};
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+/// A configuration that is not written yet.
+pub struct ProjectFile {
+    /// Its text.
+    pub text: String,
+    /// The number of schemas that it covers.
+    pub schema_count: usize,
+    /// The files of `pull` whose whole content it has.
+    pub(super) replaces: Vec<PathBuf>,
+}
+
+impl ProjectFile {
+    /// Never overwrites or removes a file that somebody has edited.
+    pub fn write(&self, path: &Path, reporter: &dyn Reporter) -> Result<(), Error> {
+        let real = real_path(path)?;
+        let create = |path: &Path| File::create_new(path).and_then(|mut file| file.write_all(self.text.as_bytes()));
+        let written = if self.replaces.contains(&real) {
+            let partial = path.with_added_extension("part");
+            create(&partial).and_then(|()| fs::rename(&partial, path))
+        } else {
+            create(path)
+        };
+        written.map_err(|error| format!("cannot write {}: {error}", path.display()))?;
+        for inner in self.replaces.iter().filter(|file| **file != real) {
+            let name = relative(inner, real.parent().unwrap_or(&real));
+            fs::remove_file(inner)
+                .map_err(|error| format!("cannot remove {name}, whose rules are now in {}: {error}", path.display()))?;
+            reporter.note(&format!("the rules of {name} have moved to {}", path.display()));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,31 @@
+//! The folders at which the paths of subjects begin.
+
+use crate::push::graph::Unit;
+use registrar_model::SchemaType;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+/// Returns the folders at which the paths of the files begin. A record's subject has no path, so records get the folder that has them all.
+pub(super) fn roots_of(units: &[&Unit], top: &Path) -> BTreeSet<PathBuf> {
+    let (records, others): (Vec<&Unit>, Vec<&Unit>) =
+        units.iter().partition(|unit| unit.root == top && unit.schema.own.record_name().is_some());
+    let mut roots: BTreeSet<_> = others.iter().map(|unit| unit.root.clone()).collect();
+    roots.extend(
+        folder_of_all(&records).filter(|folder| !roots.iter().any(|root| root != top && folder.starts_with(root))),
+    );
+    roots
+}
+
+/// Returns the roots to suggest: the folder of each language.
+pub(super) fn likely_roots(units: &[&Unit], top: &Path) -> BTreeSet<PathBuf> {
+    let of =
+        |language| units.iter().copied().filter(|unit| unit.schema.own.schema_type == language).collect::<Vec<_>>();
+    let mut roots = roots_of(&of(SchemaType::Protobuf), top);
+    roots.extend([SchemaType::Avro, SchemaType::Json].into_iter().filter_map(|language| folder_of_all(&of(language))));
+    roots
+}
+
+fn folder_of_all(units: &[&Unit]) -> Option<PathBuf> {
+    let has_all = |folder: &&Path| units.iter().all(|unit| unit.schema.own.path().starts_with(folder));
+    units.first()?.schema.own.path().ancestors().skip(1).find(has_all).map(Path::to_owned)
+}

@@ -1,0 +1,198 @@
+//! The rules of `registrar.toml` that keep pulled files on the subjects that they came from.
+
+use super::Pulled;
+use crate::exclusions::name_some;
+use crate::input::Syntax;
+use crate::project::{Names, PROJECT_FILE, Project};
+use crate::subjects::record_of;
+use crate::text::{LinkedSchema, SchemaText};
+use crate::tree::{real_path, relative};
+use glob::Pattern;
+use registrar_client::{Error, Reporter};
+use serde::Deserialize;
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::path::{Path, PathBuf};
+
+/// A `registrar.toml` as `pull` writes it. Each pattern begins with `//`.
+#[derive(Default)]
+pub(crate) struct PulledRules {
+    /// The built-in imports, which have no subject.
+    pub(crate) exclude: BTreeSet<String>,
+    subjects: BTreeMap<String, Vec<String>>,
+}
+
+#[derive(Deserialize)]
+struct RulesFile {
+    #[serde(default)]
+    exclude: BTreeSet<String>,
+    subjects: Vec<Rule>,
+}
+
+#[derive(Deserialize)]
+struct Rule {
+    files: String,
+    subjects: Vec<String>,
+}
+
+impl PulledRules {
+    /// Returns `None` if anybody has added to the file, so that rewriting it would lose something.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let file: RulesFile = toml::from_str(text).ok()?;
+        let subjects = file.subjects.into_iter().map(|rule| (rule.files, rule.subjects)).collect();
+        let rules = Self { exclude: file.exclude, subjects };
+        let is_anchored = rules.exclude.iter().chain(rules.subjects.keys()).all(|pattern| pattern.starts_with("//"));
+        (is_anchored && rules.to_text() == text).then_some(rules)
+    }
+
+    fn of_files(files: &[&Pulled]) -> Self {
+        let mut rules = Self::default();
+        for file in files {
+            let pattern = format!("//{}", Pattern::escape(&file.file));
+            if file.subjects.is_empty() {
+                rules.exclude.insert(pattern);
+            } else {
+                rules.subjects.insert(pattern, file.subjects.clone());
+            }
+        }
+        rules
+    }
+
+    /// Adds rules whose patterns begin at `folder`, which is a relative path or `.`.
+    pub(crate) fn merge(&mut self, other: Self, folder: &str) {
+        let prefix = if folder == "." { "//".to_owned() } else { format!("//{}/", Pattern::escape(folder)) };
+        let moved: HashSet<_> = other.subjects.values().flatten().collect();
+        // Two subjects that shared a file may have one each now.
+        for subjects in self.subjects.values_mut() {
+            if subjects.iter().any(|subject| !moved.contains(subject)) {
+                subjects.retain(|subject| !moved.contains(subject));
+            }
+        }
+        self.exclude.extend(other.exclude.iter().map(|pattern| pattern.replacen("//", &prefix, 1)));
+        for (pattern, mut subjects) in other.subjects {
+            let known = self.subjects.entry(pattern.replacen("//", &prefix, 1)).or_default();
+            subjects.retain(|subject| !known.contains(subject));
+            known.extend(subjects);
+        }
+    }
+
+    pub(crate) fn subject_tables(&self) -> String {
+        let table =
+            |(files, subjects)| format!("\n[[subjects]]\nfiles = {}\nsubjects = {}\n", json!(files), json!(subjects));
+        self.subjects.iter().map(table).collect::<Vec<_>>().concat()
+    }
+
+    fn to_text(&self) -> String {
+        let exclude =
+            if self.exclude.is_empty() { String::new() } else { format!("exclude = {}\n", json!(self.exclude)) };
+        format!("# These rules keep the pulled files on their subjects.\n{exclude}{}", self.subject_tables())
+    }
+}
+
+/// The configuration that holds for the folder of a pull.
+pub(super) struct Destination {
+    folder: PathBuf,
+    project: Project,
+}
+
+impl Destination {
+    pub(super) fn find(folder: &Path) -> Result<Self, Error> {
+        let folder = real_path(folder)?;
+        let project = Project::find(None, &folder, None)?;
+        let is_inside = project.folder().is_some_and(|top| folder.starts_with(top));
+        Ok(Self { folder, project: if is_inside { project } else { Project::default() } })
+    }
+
+    /// Returns whether a push would leave a file out, or register it under the subjects that it came from.
+    fn keeps_subjects(&self, pulled: &Pulled) -> bool {
+        let project = &self.project;
+        let file = self.folder.join(&pulled.file);
+        let root = project.roots().iter().filter(|root| file.starts_with(root)).max();
+        let Some(syntax) = Syntax::of(&file) else { return true };
+        if project.excludes(&file, &self.folder) || (root.is_none() && !project.roots().is_empty()) {
+            return true;
+        }
+        let schema = LinkedSchema::new(
+            SchemaText::new(String::new(), syntax.language(), pulled.text.clone()).into(),
+            Vec::new(),
+        );
+        let path = match root.map(PathBuf::as_path).or(project.folder()) {
+            Some(root) if syntax != Syntax::Protobuf => relative(&file, root),
+            _ => pulled.file.clone(),
+        };
+        let names = Names { path: &path, record: &|| record_of(&schema) };
+        let mut subjects = project.subjects(&file, &self.folder, &names).unwrap_or_default();
+        if subjects.is_empty() || syntax == Syntax::Protobuf {
+            subjects.push(schema.own.record_name().unwrap_or(&path).to_owned());
+        }
+        let is_given =
+            |wanted: &String| subjects.iter().any(|name| name == wanted || project.in_context(name) == *wanted);
+        !pulled.subjects.is_empty() && pulled.subjects.iter().all(is_given)
+    }
+
+    /// Returns the path and the new text of `registrar.toml`, if it needs rules. An existing file gets them only if the pull goes
+    /// to its own folder, or refreshes an earlier pull. Other files are copies, such as those of another team.
+    pub(super) fn plan_rules(
+        &mut self,
+        files: &[&Pulled],
+        may_create: bool,
+    ) -> Result<Option<(PathBuf, String)>, Error> {
+        let astray: Vec<_> = files.iter().copied().filter(|file| !self.keeps_subjects(file)).collect();
+        let top = self.project.folder().unwrap_or(&self.folder);
+        let path = top.join(PROJECT_FILE);
+        let below = relative(&self.folder, top);
+        let text = if self.project.exists() {
+            let is_refresh =
+                files.iter().any(|file| self.project.lists_subjects_of(&self.folder.join(&file.file), top));
+            if astray.is_empty() || path.is_symlink() || !(is_refresh || top == self.folder) {
+                return Ok(None);
+            }
+            self.extend_text(astray, &below)
+        } else {
+            // The default subject of a JSON Schema depends on the folder that is pushed.
+            let has_json = files.iter().any(|file| Syntax::of(Path::new(&file.file)) == Some(Syntax::Json));
+            if !may_create || (astray.is_empty() && !has_json) || path.symlink_metadata().is_ok() {
+                return Ok(None);
+            }
+            PulledRules::of_files(files).to_text()
+        };
+        // TOML cannot append a table to a list that is written as `subjects = [...]`.
+        if text == self.project.text() || text.parse::<toml::Table>().is_err() {
+            return Ok(None);
+        }
+        self.project = Project::of_text(&path, text.clone(), None)?;
+        Ok(Some((path, text)))
+    }
+
+    fn extend_text(&self, mut astray: Vec<&Pulled>, below: &str) -> String {
+        if let Some(mut rules) = PulledRules::parse(self.project.text()) {
+            rules.merge(PulledRules::of_files(&astray), below);
+            return rules.to_text();
+        }
+        // Only the first rule of a file counts.
+        astray.retain(|file| self.project.rule(&self.folder.join(&file.file), &self.folder).is_none());
+        let mut rules = PulledRules::default();
+        rules.merge(PulledRules::of_files(&astray), below);
+        format!("{}{}", self.project.text(), rules.subject_tables())
+    }
+
+    pub(super) fn warn_of_lost_subjects(&self, files: &[&Pulled], reporter: &dyn Reporter) {
+        let mut built_in = Vec::new();
+        for file in files.iter().filter(|file| !self.keeps_subjects(file)) {
+            if file.subjects.is_empty() {
+                built_in.push(&file.file);
+            } else {
+                reporter.warn(&format!(
+                    "`push` would give {} another subject; to push it, give it a rule with `subjects = {}` in {PROJECT_FILE}",
+                    file.file, json!(file.subjects)
+                ));
+            }
+        }
+        if self.project.exists() && !built_in.is_empty() {
+            reporter.warn(&format!(
+                "`push` would create subjects for the built-in {}; add these to `exclude` in {PROJECT_FILE}",
+                name_some(&built_in)
+            ));
+        }
+    }
+}

@@ -1,0 +1,192 @@
+//! Whether a registered version is a given file. `push`, `check`, `diff` and `pull` all ask here.
+//!
+//! A producer registers a file in its own spelling: Java adds `avro.java.string`, and a Protobuf serializer prints a descriptor.
+//! Such a version means the same as the file, but a lookup of the file does not find it. With the file F, a producer's spelling
+//! P of it, and another schema X:
+//!
+//! | Versions | Status | `push` |
+//! |---|---|---|
+//! | X, F | `Latest` | writes nothing |
+//! | F, P | `FollowedByEquivalent` | writes nothing |
+//! | X, P | `OnlyEquivalent` | registers F, or warns if it may not |
+//! | F, X | `Older` | refuses, unless the revert is accepted |
+//! | X | `Changed` | registers F |
+
+use crate::registered;
+use crate::settings::Settings;
+use crate::text::{LinkedSchema, SchemaText};
+use registrar_api::{ErrorCode, Schema};
+use registrar_client::{Error, ErrorKind, RegistryClient, Transport, calls};
+use registrar_formats::review::{JAVA_STRING, Likeness, enums_with_moved_default};
+use registrar_model::SchemaType;
+use serde_json::{Value, json};
+
+/// A registry sets this property to tell a text apart from an equal, earlier version.
+pub(super) const VERSION_PROPERTY: &str = "confluent:version";
+
+/// A version that stands for a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FoundVersion {
+    pub(super) version: u32,
+    pub(super) id: u32,
+    /// Whether a lookup finds it only without normalizing, although a push would normalize.
+    pub(super) is_unnormalized: bool,
+    has_references: bool,
+}
+
+/// How a file relates to the versions of a subject.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FileStatus {
+    /// The file is the latest version.
+    Latest(FoundVersion),
+    /// A lookup finds the file, and a producer has since registered an equivalent text.
+    FollowedByEquivalent {
+        /// The version of the file itself.
+        found: FoundVersion,
+        /// Whether the latest version lacks the file's custom options.
+        lacks_options: bool,
+    },
+    /// Only a producer's equivalent text is registered, so no lookup finds the file.
+    OnlyEquivalent(FoundVersion),
+    /// The file is to be stored with its types inline, and is registered with references.
+    NotInline,
+    /// The file is a version before the latest, which means something else.
+    Older(FoundVersion),
+    /// No version is the file.
+    Changed,
+}
+
+impl FoundVersion {
+    pub(super) fn new(version: u32, id: u32) -> Self {
+        Self { version, id, is_unnormalized: false, has_references: false }
+    }
+
+    pub(super) fn of(schema: &Schema<'_>) -> Self {
+        Self { has_references: !schema.references.is_empty(), ..Self::new(schema.version, schema.id) }
+    }
+}
+
+/// Compares a registered version, which a producer may have spelled, with a file.
+pub fn compare_spelling(version: &LinkedSchema, file: &LinkedSchema) -> Result<Likeness, Error> {
+    let likeness = version.likeness_to(file);
+    if likeness == Likeness::Different {
+        return Ok(likeness);
+    }
+    // Normalizing sorts the constants of an enum, but no client puts another one first.
+    let moved = enums_with_moved_default(&version.parsed()?);
+    let moved_in_file = enums_with_moved_default(&file.parsed()?);
+    Ok(if moved.iter().all(|name| moved_in_file.contains(name)) { likeness } else { Likeness::Different })
+}
+
+/// Returns whether an author has written `avro.java.string`, which is then no spelling of a producer.
+pub fn has_java_strings(file: &LinkedSchema) -> bool {
+    file.own.text.contains(JAVA_STRING) || file.imports.iter().any(|import| import.schema.text.contains(JAVA_STRING))
+}
+
+/// The metadata and rules of a version, as far as the project sets them. A new version inherits the others, so no push can remove them.
+fn contract(version: &Value, settings: &Settings) -> Value {
+    let metadata = if settings.metadata.is_some() { &version["metadata"] } else { &Value::Null };
+    let rules = if settings.rules.is_some() { &version["ruleSet"] } else { &Value::Null };
+    let mut properties = metadata["properties"].as_object().cloned().unwrap_or_default();
+    properties.remove(VERSION_PROPERTY);
+    json!([rules, metadata["tags"], properties])
+}
+
+/// A file as a push would send it to a subject.
+pub(super) struct FileLookup<'a> {
+    pub(super) client: &'a RegistryClient,
+    pub(super) subject: &'a str,
+    pub(super) file: &'a LinkedSchema,
+    pub(super) settings: &'a Settings,
+    /// `None` while the registry lacks an import.
+    pub(super) body: Option<Value>,
+    pub(super) normalize: bool,
+}
+
+impl FileLookup<'_> {
+    pub(super) async fn status(&self, latest: &Schema<'_>) -> Result<FileStatus, Error> {
+        if !self.file.parsed().is_ok_and(|schema| schema.validate(false).is_ok()) {
+            return Ok(FileStatus::Changed);
+        }
+        let Some(found) = self.find().await? else {
+            if self.may_be_of_producer(latest) && self.is_equivalent(latest).await? {
+                return Ok(FileStatus::OnlyEquivalent(FoundVersion::of(latest)));
+            }
+            return Ok(FileStatus::Changed);
+        };
+        let status = self.status_of_found(found, latest.version).await?;
+        let has_references = found.has_references || !latest.references.is_empty();
+        Ok(match self.file.own.schema_type {
+            _ if matches!(status, FileStatus::Older(_)) => status,
+            SchemaType::Avro if self.settings.inline == Some(true) && has_references => FileStatus::NotInline,
+            SchemaType::Protobuf if self.settings.normalize == Some(true) && found.is_unnormalized => {
+                FileStatus::OnlyEquivalent(found)
+            }
+            _ => status,
+        })
+    }
+
+    /// Prefers the form that a push writes, so that the references to a file stay the same after a producer has registered it.
+    pub(super) async fn find(&self) -> Result<Option<FoundVersion>, Error> {
+        let found = self.look_up(self.normalize).await?;
+        if found.is_some() || !self.normalize {
+            return Ok(found);
+        }
+        Ok(self.look_up(false).await?.map(|found| FoundVersion { is_unnormalized: true, ..found }))
+    }
+
+    async fn look_up(&self, normalize: bool) -> Result<Option<FoundVersion>, Error> {
+        let Some(body) = &self.body else { return Ok(None) };
+        let call = calls::look_up(self.subject, body.clone()).flag("normalize", normalize);
+        match registered::find(self.client, self.subject, call).await {
+            // A registry has no text that it cannot read. The dry run gives the reason.
+            Err(Error { kind: ErrorKind::Refused { code: Some(ErrorCode::InvalidSchema), .. }, .. }) => Ok(None),
+            found => Ok(found?.as_ref().map(FoundVersion::of)),
+        }
+    }
+
+    /// Returns the status of a file that a lookup or a dry run has found.
+    pub(super) async fn status_of_found(&self, found: FoundVersion, latest: u32) -> Result<FileStatus, Error> {
+        if found.version >= latest {
+            return Ok(FileStatus::Latest(found));
+        }
+        let read = async |number: u32| self.client.typed().call(calls::version(self.subject, number).whole()).await;
+        let old = read(found.version).await?.json;
+        let new = read(latest).await?;
+        if contract(&old, self.settings) != contract(&new.json, self.settings) {
+            return Ok(FileStatus::Older(found));
+        }
+        // For a restored text, a lookup still gives the old version.
+        if old["schema"] == new.json["schema"] && old["references"] == new.json["references"] {
+            return Ok(FileStatus::Latest(FoundVersion::of(&new.typed)));
+        }
+        Ok(match self.compare_with(latest).await? {
+            Likeness::Different => FileStatus::Older(found),
+            likeness => FileStatus::FollowedByEquivalent { found, lacks_options: likeness == Likeness::Stripped },
+        })
+    }
+
+    /// Any other difference in spelling is an edit of the author.
+    fn may_be_of_producer(&self, version: &Schema<'_>) -> bool {
+        if self.settings.metadata.is_some() || self.settings.rules.is_some() {
+            return false;
+        }
+        match self.file.own.schema_type {
+            SchemaType::Avro => version.schema.contains(JAVA_STRING) && !has_java_strings(self.file),
+            SchemaType::Protobuf => self.normalize,
+            SchemaType::Json => false,
+        }
+    }
+
+    pub(super) async fn is_equivalent(&self, version: &Schema<'_>) -> Result<bool, Error> {
+        // Its references are many calls away, so its own text is tried first, with the imports of the file.
+        let own = SchemaText::new(String::new(), self.file.own.schema_type, version.schema.to_string());
+        let imports = if version.references.is_empty() { Vec::new() } else { self.file.imports.to_vec() };
+        Ok(LinkedSchema::new(own.into(), imports).likeness_to(self.file) == Likeness::Same
+            && self.compare_with(version.version).await? == Likeness::Same)
+    }
+
+    async fn compare_with(&self, version: u32) -> Result<Likeness, Error> {
+        compare_spelling(&registered::numbered(self.client, self.subject, version).await?, self.file)
+    }
+}
