@@ -25,6 +25,8 @@ pub struct ServeOptions {
     pub settings: ServerSettings,
     /// Lines for the log about settings that are ignored.
     pub(crate) warnings: Vec<String>,
+    /// Whether the server was started with the settings of Confluent's.
+    pub(crate) replaces_confluent: bool,
 }
 
 impl ServeOptions {
@@ -56,6 +58,7 @@ impl ServeOptions {
         let ignored = Some(confluent.ignored.join(", ")).filter(|names| !names.is_empty());
         Ok(Self {
             listen: confluent.listen(own_listen, tls.is_some())?.unwrap_or(listen),
+            replaces_confluent: confluent.are_given,
             place: DataPlace::read(&values)?,
             key_file: values.get(&declared::REGISTRAR_KEY_FILE).map(PathBuf::from),
             audit_file: audit_file.map_err(|error| format!("--audit-file: {error}"))?,

@@ -36,7 +36,7 @@ pub fn serve(options: ServeOptions) -> LocalBoxFuture<'static, Result<(), String
 }
 
 async fn run(options: ServeOptions) -> Result<(), String> {
-    let ServeOptions { listen, place, key_file, audit_file, tls, mut settings, warnings } = options;
+    let ServeOptions { listen, place, key_file, audit_file, tls, mut settings, warnings, replaces_confluent } = options;
     for warning in warnings {
         tracing::warn!("{warning}");
     }
@@ -108,10 +108,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     let background = Background::start(settings.http.telemetry.traces);
     let scheme = if tls.is_some() { "https" } else { "http" };
     let note = if opened.is_read_only { " (read-only)" } else { "" };
-    let ready =
-        format!("registrar {} listening on {scheme}://{address}, data {place}{note}", env!("CARGO_PKG_VERSION"));
-    // A closed stdout is no reason not to serve.
-    let _ = writeln!(std::io::stdout(), "{ready}");
+    print_ready(&format!("{scheme}://{address}, data {place}{note}"), replaces_confluent);
     let end = async {
         signals.wait().await;
         // Requests that wait for a change would otherwise hold up the end.
@@ -123,6 +120,14 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     }
     background.finish().await;
     Ok(())
+}
+
+/// Prints the lines that scripts wait for. A closed stdout is no reason not to serve.
+fn print_ready(address_and_data: &str, replaces_confluent: bool) {
+    let _ = writeln!(std::io::stdout(), "registrar {} listening on {address_and_data}", env!("CARGO_PKG_VERSION"));
+    if replaces_confluent {
+        let _ = writeln!(std::io::stdout(), "{}", crate::confluent::READY_LINE);
+    }
 }
 
 fn pages(values: &Values, place: &DataPlace, is_read_only: bool, has_tls: bool) -> Option<ServedPages> {

@@ -9,6 +9,8 @@ use registrar_settings::{Origin, Values, declared};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
+/// What Confluent's server prints when it is ready. Test suites wait for these words in the log of its container.
+pub(crate) const READY_LINE: &str = "Server started, listening for requests...";
 const PREFIX: &str = "SCHEMA_REGISTRY_";
 /// Beginnings of the variables for clients, which may share a shell with `serve`.
 const OF_CLIENTS: &[&str] = &["URL", "BASIC_AUTH_", "BEARER_AUTH_"];
@@ -34,6 +36,8 @@ pub(crate) struct ConfluentSettings {
     listeners: Option<GivenValue>,
     /// The names of the settings that mean nothing here.
     pub(crate) ignored: Vec<String>,
+    /// Whether any setting of Confluent's server is given, even one that is ignored.
+    pub(crate) are_given: bool,
 }
 
 impl ConfluentSettings {
@@ -57,7 +61,8 @@ impl ConfluentSettings {
     }
 
     fn translate(mut pending: Pending) -> Result<Self, String> {
-        let mut settings = Self { listeners: pending.remove("listeners"), ..Self::default() };
+        let are_given = !pending.is_empty();
+        let mut settings = Self { listeners: pending.remove("listeners"), are_given, ..Self::default() };
         check_methods(&mut pending)?;
         settings.ignored.extend(settle_body_limit(&mut pending));
         // The name in other registries.
