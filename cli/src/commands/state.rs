@@ -4,6 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::AliasFlag;
 use crate::help::online;
+use crate::output::note;
 use crate::sources::{SubjectName, VersionName};
 use clap::Args;
 use registrar_client::calls;
@@ -33,13 +34,21 @@ impl State {
             return Err(Exit::Usage.because("--set needs --version, or SUBJECT@VERSION"));
         }
         let version = version.unwrap_or_default();
-        if self.set.as_ref().is_some_and(|state| state.eq_ignore_ascii_case("disabled")) {
+        let disables = self.set.as_ref().is_some_and(|state| state.eq_ignore_ascii_case("disabled"));
+        if disables {
             self.alias.check(&client, &subject).await?;
         }
         let call = match self.set {
             Some(state) => calls::set_state(&subject, version, &state.to_uppercase()),
             None => calls::state(&subject, version),
         };
-        self.server.output.members(&subject.or_suggest(&client, client.extension(call).await).await?)
+        let state = subject.or_suggest(&client, client.extension(call).await).await?;
+        if disables {
+            note(
+                "warning: consoles and Spring Cloud Stream's consumers fail on a disabled version; \
+                 to only warn its users, run this command with --set deprecated",
+            );
+        }
+        self.server.output.members(&state)
     }
 }

@@ -137,9 +137,9 @@ pub fn schema_by_id(id: u32) -> Call<SchemaString<'static>> {
     Call::new(Method::GET, format!("/schemas/ids/{id}"), None)
 }
 
-/// Lists the versions that have an id.
+/// Lists the versions that have an id, including disabled ones.
 pub fn versions_of_id(id: u32) -> Call<Vec<SubjectVersion<'static>>> {
-    Call::new(Method::GET, format!("/schemas/ids/{id}/versions"), None)
+    Call::new(Method::GET, format!("/schemas/ids/{id}/versions"), None).flag("disabled", true)
 }
 
 /// Lists the formats that new schemas may have.

@@ -189,6 +189,8 @@ pub struct IdQuery {
     pub find_tags: Vec<String>,
     /// Answer the highest id of the context, too.
     pub fetch_max_id: bool,
-    /// Show soft-deleted versions, too (lists only).
+    /// Show soft-deleted and disabled versions, too (lists only).
     pub deleted: bool,
+    /// Show disabled versions, too (lists only).
+    pub disabled: bool,
 }

@@ -61,6 +61,10 @@ pub(crate) fn confirm_disabling(page: &Page<'_>) -> Answer {
     let question = html! {
         div.card.narrow {
             p { "Producers that use " (links::version(page, &subject, number)) " will fail. You can enable it again." }
+            p {
+                "Consoles such as Kafbat UI and AKHQ also fail on a disabled version, and so do Spring Cloud Stream's consumers. "
+                "To only warn its users, deprecate it instead."
+            }
             (post(page, PageName::State, &form))
         }
     };

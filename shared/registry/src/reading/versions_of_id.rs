@@ -27,8 +27,8 @@ impl Registry {
         Ok(self.versions_of_id(id, query, window).await?.map(|(subject, _)| subject))
     }
 
-    /// For each subject the version with this id that was written last, sorted by subject. Soft-deleted ones only if asked for. Users after
-    /// the window are not read.
+    /// For each subject the version with this id that was written last, sorted by subject. Soft-deleted and disabled ones are listed
+    /// only if asked for. Users after the window are not read.
     pub async fn versions_of_id(
         &self,
         id: SchemaId,
@@ -41,7 +41,7 @@ impl Registry {
         if !self.is_id_readable(&context, id).await? {
             return Err(RegistryError::SchemaNotFound);
         }
-        self.retry("list the versions of an id", || self.versions_in(&context, id, query.deleted, window)).await
+        self.retry("list the versions of an id", || self.versions_in(&context, id, query, window)).await
     }
 
     async fn context_of_id(&self, scope: &IdScope, id: SchemaId) -> Result<ContextName, RegistryError> {
@@ -63,7 +63,7 @@ impl Registry {
         &self,
         context: &ContextName,
         id: SchemaId,
-        deleted: bool,
+        query: &IdQuery,
         window: &Window,
     ) -> Result<Paged<(Subject, Version)>, Stop> {
         let mut page = Collector::new(window);
@@ -92,7 +92,7 @@ impl Registry {
                 }
                 is_seen
             });
-            self.collect_users(id, next, deleted, &mut page).await?;
+            self.collect_users(id, next, query, &mut page).await?;
             let more = page.wanted().clamp(least, MOST_USERS);
             next = users.take(&self.store, if page.wanted() > 0 && page.stop.is_none() { more } else { 0 }).await?;
         }
@@ -103,7 +103,7 @@ impl Registry {
         &self,
         id: SchemaId,
         usages: Vec<Usage>,
-        deleted: bool,
+        query: &IdQuery,
         page: &mut Collector<(Subject, Version)>,
     ) -> Result<(), Stop> {
         let keys =
@@ -112,7 +112,10 @@ impl Registry {
         for Usage { subject, version, .. } in usages {
             let (head, row) = (fetched.head(&subject)?, fetched.version(&subject, version)?);
             confirm(self.store.confirms(ProtocolStep::UsageMoved, row.as_ref().is_some_and(|row| row.id == id)))?;
-            if row.is_some_and(|row| row.is_live(&head) || (deleted && head.purge_revision.is_none())) {
+            let Some(row) = row else { continue };
+            // franz-go's producer reads each version of this list, so a disabled one would stop it in every subject.
+            let is_listed = row.is_live(&head) && (query.disabled || query.deleted || !row.state.is_disabled());
+            if is_listed || (query.deleted && head.purge_revision.is_none()) {
                 page.push((subject, version));
             }
         }

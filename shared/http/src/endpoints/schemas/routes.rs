@@ -1,6 +1,6 @@
 //! Schemas by id, by guid and across subjects (rest-api.md §4.3).
 
-use super::parameters::{ALIASES, FETCH_MAX_ID, LISTED_LIFECYCLE, RULE_TYPE};
+use super::parameters::{ALIASES, DISABLED, FETCH_MAX_ID, LISTED_LIFECYCLE, RULE_TYPE};
 use crate::endpoints::common::answers::{show_by_id, show_context_id, show_listed, show_subject_version};
 use crate::endpoints::common::schema_request::schema_types;
 use crate::protocol::failure::Failure;
@@ -142,6 +142,7 @@ fn id_query(call: &Call) -> IdQuery {
         reference_format: call.query.text(&REFERENCE_FORMAT),
         find_tags: Vec::new(),
         fetch_max_id: call.query.flag(&FETCH_MAX_ID),
+        disabled: call.query.flag(&DISABLED),
         deleted: call.query.flag(&DELETED),
     }
 }
@@ -182,7 +183,7 @@ pub(crate) static SUBJECTS: Route = Route::get(
         success: Success::json("The subjects.", List(&Text)),
     },
 )
-.query(&[&SUBJECT, &DELETED, &OFFSET, &LIMIT, &CURSOR])
+.query(&[&SUBJECT, &DELETED, &DISABLED, &OFFSET, &LIMIT, &CURSOR])
 .errors(&[SchemaNotFound]);
 
 async fn subjects(call: Call) -> Answer {
@@ -207,7 +208,7 @@ pub(crate) static VERSIONS: Route = Route::get(
     },
 )
 .details("`subject` gives the context of the id; it does not filter the list.")
-.query(&[&SUBJECT, &DELETED, &OFFSET, &LIMIT, &CURSOR])
+.query(&[&SUBJECT, &DELETED, &DISABLED, &OFFSET, &LIMIT, &CURSOR])
 .errors(&[SchemaNotFound]);
 
 async fn versions(call: Call) -> Answer {
