@@ -69,8 +69,8 @@ pub use key_registry::{DekItem, KekItem, MAX_DEK_BYTES, remove_kek, set_deks, se
 pub use keyring::{DataKey, KeyError, Keyring};
 pub use layout::ids::StoredIds;
 pub use layout::{LAYOUT, Layout};
-pub use lineage::{Lineage, Stranger};
-pub use outage::{Basis, Concurrency};
+pub use lineage::{Lineage, LineageError};
+pub use outage::{Concurrency, ReadSet};
 pub use protocol::deadline::{Deadline, TimeLimit};
 pub use protocol::guards::{PlanName, ProtocolGuard, ProtocolStep};
 pub use protocol::key::{COPIES, Key, Scope};

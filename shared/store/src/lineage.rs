@@ -45,7 +45,7 @@ struct Row {
 
 /// Why data is not the registry that went on after a backup.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Stranger {
+pub enum LineageError {
     /// It has another identity, or other versions.
     Another,
     /// It lacks something that the backup has.
@@ -56,7 +56,7 @@ pub enum Stranger {
     Unused,
 }
 
-impl fmt::Display for Stranger {
+impl fmt::Display for LineageError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Another => "is another registry than the restored data, so it is not their successor",
@@ -102,23 +102,23 @@ impl Lineage {
     }
 
     /// Checks that this is a later state of the registry that `backup` was taken from.
-    pub fn check_follows(&self, backup: &Self) -> Result<(), Stranger> {
+    pub fn check_follows(&self, backup: &Self) -> Result<(), LineageError> {
         let ids = self.ids.unwrap_or_default();
         let contradicts = |(_, _, own, other): (_, _, &Row, &Row)| own.contradicts(other);
         if backup.ids.is_some_and(|backup| backup.identity != ids.identity) || self.shared_rows(backup).any(contradicts)
         {
-            return Err(Stranger::Another);
+            return Err(LineageError::Another);
         }
         if !self.has_reached(backup) || ids.floor < backup.ids.unwrap_or_default().floor {
-            return Err(Stranger::Behind);
+            return Err(LineageError::Behind);
         }
         if let Some(floor) = ids.floor
             && ids.floor != backup.ids.unwrap_or_default().floor
             && self.counters.iter().all(|(_, counter)| counter.last < floor.get().into())
         {
-            return Err(Stranger::Unused);
+            return Err(LineageError::Unused);
         }
-        if backup.has_reached(self) && backup.settings == self.settings { Err(Stranger::Unchanged) } else { Ok(()) }
+        if backup.has_reached(self) && backup.settings == self.settings { Err(LineageError::Unchanged) } else { Ok(()) }
     }
 
     fn has_reached(&self, other: &Self) -> bool {

@@ -2,7 +2,7 @@
 
 use crate::access::PendingAuthorization;
 use crate::feed::FeedMemory;
-use crate::outage::{Basis, OutageWatch};
+use crate::outage::{OutageWatch, ReadSet};
 use crate::protocol::deadline::Deadline;
 use crate::protocol::guards::ProtocolGuard;
 use crate::response_cache::{CacheValidator, Trace};
@@ -33,7 +33,7 @@ pub struct Store {
     /// `None` unless the answer of the request may be kept.
     pub(crate) trace: Option<Arc<Trace>>,
     /// `None` unless what is read may be used during an outage.
-    pub(crate) basis: Option<Arc<Basis>>,
+    pub(crate) read_set: Option<Arc<ReadSet>>,
     /// `None` if no request makes the changes.
     pub(crate) author: Option<Arc<Author>>,
 }
@@ -98,7 +98,7 @@ impl Store {
             deadline,
             pending_authorization: None,
             trace: None,
-            basis: None,
+            read_set: None,
             author: None,
         }
     }

@@ -1,12 +1,12 @@
 //! When a cached response may be sent without a confirmation, because the table is down (`docs/operate/outages.md`).
 
 use super::Routed;
-use registrar_store::Basis;
+use registrar_store::ReadSet;
 use std::sync::Arc;
 
 /// What a response was read from.
 pub(super) struct LastGood {
-    basis: Arc<Basis>,
+    read_set: Arc<ReadSet>,
     /// Whether a new version can make it untrue.
     follows_latest: bool,
     /// When its reads began, in milliseconds.
@@ -14,21 +14,21 @@ pub(super) struct LastGood {
 }
 
 impl LastGood {
-    pub(super) fn new(basis: Arc<Basis>, routed: &Routed, body: &[u8], made: u64) -> Self {
+    pub(super) fn new(read_set: Arc<ReadSet>, routed: &Routed, body: &[u8], made: u64) -> Self {
         let names_latest =
             routed.params.iter().any(|(name, value)| *name == "version" && value.parse::<u32>().is_err());
         let follows_latest =
             names_latest || routed.route.about.id == "getLatestWithMetadata" || may_refer_to_latest(body);
-        Self { basis, follows_latest, made }
+        Self { read_set, follows_latest, made }
     }
 
     /// Whether the process has seen nothing that makes the response untrue.
     pub(super) fn holds(&self) -> bool {
-        if self.follows_latest { self.basis.is_unchanged() } else { self.basis.has_same_versions() }
+        if self.follows_latest { self.read_set.is_unchanged() } else { self.read_set.has_same_versions() }
     }
 
     pub(super) fn memory(&self) -> usize {
-        self.basis.memory()
+        self.read_set.memory()
     }
 }
 

@@ -23,7 +23,7 @@ use registrar_access::Action;
 use registrar_metrics::Metric;
 use registrar_registry::{LIGHT_BYTES, RecordedChecks, Registry, RegistryError};
 use registrar_settings::{Values, declared};
-use registrar_store::{Basis, CacheDependencies, CacheRule, Store};
+use registrar_store::{CacheDependencies, CacheRule, ReadSet, Store};
 use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
@@ -252,7 +252,7 @@ impl HttpService {
         }
         let store = registry.store().clone();
         let began = store.runtime().now_millis();
-        let (store, basis) = if is_for_outage { store.recording(Basis::default()) } else { (store, None) };
+        let (store, read_set) = if is_for_outage { store.recording(ReadSet::default()) } else { (store, None) };
         let registry = registry.with_store(|_| store).traced();
         let reply = self.run(routed, parts, body, registry.clone(), caller).await?;
         let mut accepted = parts.headers.get_all(ACCEPT).iter();
@@ -261,11 +261,11 @@ impl HttpService {
         if accepted.next().is_none()
             && reply.len() <= cache.longest
             && let Some((dependencies, checks)) = registry.dependencies()
-            && (dependencies.is_some() || basis.is_some())
+            && (dependencies.is_some() || read_set.is_some())
             && let Some(reply) = reply.for_cache()
         {
             let dependencies = if route.is_cacheable { dependencies } else { None };
-            let last_good = basis.map(|basis| LastGood::new(basis, routed, body, began));
+            let last_good = read_set.map(|read_set| LastGood::new(read_set, routed, body, began));
             cache.insert(
                 key,
                 CachedResponse {

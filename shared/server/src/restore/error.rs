@@ -3,7 +3,7 @@
 use registrar_embedded::OpenError;
 use registrar_model::SchemaId;
 use registrar_registry::RegistryError;
-use registrar_store::{StoreError, Stranger};
+use registrar_store::{LineageError, StoreError};
 
 /// Why a restore is refused, or has not ended. Each is one line, to which the caller adds the place of the restored data.
 #[derive(Debug, thiserror::Error)]
@@ -28,7 +28,7 @@ pub enum RestoreError {
     #[error(
         "{old} {why}; name the data that were in use last, or give a --first-id above all ids that were ever assigned"
     )]
-    NoSuccessor { old: String, why: Stranger },
+    NoSuccessor { old: String, why: LineageError },
     #[error("--first-id {id} is too low: the restored data have assigned id {last} already")]
     FirstIdAssigned { id: SchemaId, last: u64 },
     #[error("--first-id {id} is too low: the ids of the restored data go on from {least}")]

@@ -116,7 +116,7 @@ impl Store {
     pub async fn access_keys(&self) -> Result<Vec<(KeyItem, Option<u64>)>, StoreError> {
         let all = |pk: &str| self.query(Range::all(pk.to_owned(), ""));
         let (keys, uses) = try_join(all(KEYS_PK), all(KEY_USES_PK)).await?;
-        self.sight_keys(&keys)?;
+        self.record_keys(&keys)?;
         let with_use = |key: &Item| {
             let at = uses.binary_search_by_key(&key.sort_key(), Item::sort_key).ok();
             Ok((KeyItem::decode(key)?, at.map(|at| Attributes::of(&uses[at]).number(DAY)).transpose()?))

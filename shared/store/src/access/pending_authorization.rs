@@ -6,7 +6,7 @@ use super::keys::KEY_COPIES;
 use super::{Epoch, KeyId, KeyItem, PolicyItem};
 use crate::response_cache::{Moment, ReadAt};
 use crate::table::{Address, Consistency, Found, Item, Range};
-use crate::{Basis, COPIES, Key, ProtocolStep, Store, StoreError};
+use crate::{COPIES, Key, ProtocolStep, ReadSet, Store, StoreError};
 use futures_util::future::{join, try_join};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -27,9 +27,9 @@ pub struct AccessItems {
     /// When they were last known to be current.
     pub(crate) read: ReadAt,
     /// The read that found the key. `None` if the table has no outage watch.
-    key_basis: Option<Arc<Basis>>,
+    key_read_set: Option<Arc<ReadSet>>,
     /// The read that found the epoch, which may be a later one.
-    policy_basis: Option<Arc<Basis>>,
+    policy_read_set: Option<Arc<ReadSet>>,
     /// Whether a request has read them. Those of the start of the process are only a guess until then.
     is_confirmed: AtomicBool,
 }
@@ -37,12 +37,13 @@ pub struct AccessItems {
 impl AccessItems {
     /// Whether the process has seen the key or the policy change since they were read.
     pub fn is_outdated(&self) -> bool {
-        self.is_policy_outdated() || self.key_basis.as_ref().is_some_and(|basis| !basis.is_unchanged_except_policy())
+        self.is_policy_outdated()
+            || self.key_read_set.as_ref().is_some_and(|read_set| !read_set.is_unchanged_except_policy())
     }
 
     /// Whether the process has seen the policy change since they were read.
     pub fn is_policy_outdated(&self) -> bool {
-        self.policy_basis.as_ref().is_some_and(|basis| !basis.has_same_policy())
+        self.policy_read_set.as_ref().is_some_and(|read_set| !read_set.has_same_policy())
     }
 
     /// The same key, with the epoch of the policy that a later read has found.
@@ -54,8 +55,8 @@ impl AccessItems {
             id: self.id,
             found: later.found.iter().take(1).chain(self.found.iter().skip(1)).cloned().collect(),
             read: ReadAt::new(Moment::default()),
-            key_basis: self.key_basis.clone(),
-            policy_basis: later.policy_basis.clone(),
+            key_read_set: self.key_read_set.clone(),
+            policy_read_set: later.policy_read_set.clone(),
             is_confirmed: AtomicBool::new(self.is_confirmed()),
         }
     }
@@ -69,7 +70,7 @@ impl AccessItems {
         id: Option<KeyId>,
         found: Vec<Found>,
         moment: Moment,
-        basis: Option<Arc<Basis>>,
+        read_set: Option<Arc<ReadSet>>,
     ) -> Result<Self, StoreError> {
         let mut items = found.iter().cloned().map(Found::into_item);
         let epoch = Epoch::decode(items.next().flatten().as_ref())?;
@@ -80,8 +81,8 @@ impl AccessItems {
             id,
             found,
             read: ReadAt::new(moment),
-            key_basis: basis.clone(),
-            policy_basis: basis,
+            key_read_set: read_set.clone(),
+            policy_read_set: read_set,
             is_confirmed: AtomicBool::new(false),
         })
     }
@@ -111,9 +112,9 @@ impl Store {
     /// Reads the epoch and a key, in one round trip.
     pub async fn access_items(&self, id: Option<KeyId>) -> Result<AccessItems, StoreError> {
         let moment = self.moment();
-        let (store, basis) = self.clone().recording(Basis::of_caller());
+        let (store, read_set) = self.clone().recording(ReadSet::of_caller());
         let found = store.read_addresses(&self.any_copies(id), self.consistency()).await?;
-        Ok(AccessItems { is_confirmed: AtomicBool::new(true), ..AccessItems::decode(id, found, moment, basis)? })
+        Ok(AccessItems { is_confirmed: AtomicBool::new(true), ..AccessItems::decode(id, found, moment, read_set)? })
     }
 
     /// Reads the policy, and guesses the items of the first keys and of callers without a key, in one round trip. The first request
@@ -140,11 +141,11 @@ impl Store {
     }
 
     fn guess(&self, id: Option<KeyId>, found: Vec<Found>) -> Result<AccessItems, StoreError> {
-        let (store, basis) = self.clone().recording(Basis::of_caller());
+        let (store, read_set) = self.clone().recording(ReadSet::of_caller());
         let addresses = self.any_copies(id);
         store.before_reading(addresses.iter().map(|address| &address.pk));
-        store.sight_items(&addresses, &found)?;
-        AccessItems::decode(id, found, Moment::default(), basis)
+        store.record_reads(&addresses, &found)?;
+        AccessItems::decode(id, found, Moment::default(), read_set)
     }
 
     /// The same table for a request that was permitted by these items. Its response counts only if [`Store::authorization_holds`].

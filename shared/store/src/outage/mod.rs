@@ -1,18 +1,18 @@
 //! A table that is down (`docs/operate/outages.md`).
 //!
-//! `health` decides that it is, and `watched_call` lets each call wait for that verdict instead of trying on. The `marks` tell which
+//! `circuit_breaker` decides that it is, and `watched_call` lets each call wait for that verdict instead of trying on. The `change_counters` tell which
 //! cached responses and credentials the process has seen become untrue, so that the others can be used meanwhile.
 
-mod health;
-mod marks;
-mod sightings;
+mod change_counters;
+mod circuit_breaker;
+mod invalidation;
 mod watched_call;
 
-pub use marks::Basis;
+pub use change_counters::ReadSet;
 
 use crate::{Store, StoreError};
-use health::Health;
-use marks::Marks;
+use change_counters::ChangeCounters;
+use circuit_breaker::CircuitBreaker;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -28,8 +28,8 @@ pub enum Concurrency {
 /// What a process that serves requests knows about a table behind a network.
 #[derive(Debug)]
 pub(crate) struct OutageWatch {
-    health: Arc<Health>,
-    marks: Marks,
+    breaker: Arc<CircuitBreaker>,
+    counters: ChangeCounters,
 }
 
 impl Store {
@@ -37,8 +37,10 @@ impl Store {
     /// client that waits, so it tries until its deadline instead.
     #[must_use]
     pub fn with_outage_watch(mut self, name: &str, concurrency: Concurrency) -> Self {
-        let health = Arc::new(Health::new(name, concurrency, Arc::clone(&self.shared.table), self.runtime().clone()));
-        Arc::make_mut(&mut self.shared).outage_watch = Some(Arc::new(OutageWatch { health, marks: Marks::default() }));
+        let breaker =
+            Arc::new(CircuitBreaker::new(name, concurrency, Arc::clone(&self.shared.table), self.runtime().clone()));
+        Arc::make_mut(&mut self.shared).outage_watch =
+            Some(Arc::new(OutageWatch { breaker, counters: ChangeCounters::default() }));
         self
     }
 
@@ -49,7 +51,7 @@ impl Store {
 
     /// For how long the table has been known to be down; `None` if it is not.
     pub fn down_for(&self) -> Option<Duration> {
-        self.shared.outage_watch.as_ref()?.health.down_for()
+        self.shared.outage_watch.as_ref()?.breaker.down_for()
     }
 
     /// Whether the table is known to be down. The log has said so, and need not repeat it for each failure.
@@ -58,15 +60,15 @@ impl Store {
     }
 
     /// A table that returns some items of a batch is not down, although the call has to be repeated.
-    pub(crate) fn note_partial_answer(&self) {
+    pub(crate) fn record_partial_response(&self) {
         if let Some(watch) = &self.shared.outage_watch {
-            watch.health.note(None);
+            watch.breaker.record_result(None);
         }
     }
 
     /// A request that runs out of time while it waits for a shared call has not seen why that call keeps failing.
     pub(crate) fn add_recent_failure(&self, error: StoreError) -> StoreError {
-        let cause = self.shared.outage_watch.as_ref().and_then(|watch| watch.health.recent_failure());
+        let cause = self.shared.outage_watch.as_ref().and_then(|watch| watch.breaker.recent_failure());
         match (error, cause) {
             (StoreError::Exhausted(why), Some(cause)) => StoreError::Exhausted(format!("{why}; last failure: {cause}")),
             (error, _) => error,
@@ -76,7 +78,7 @@ impl Store {
     /// Probes a table that is down or in doubt. A process that runs between requests starts this every second, so that no request has to.
     pub async fn probe_if_failing(&self) {
         if let Some(watch) = &self.shared.outage_watch {
-            watch.health.probe_in_background().await;
+            watch.breaker.probe_in_background().await;
         }
     }
 }

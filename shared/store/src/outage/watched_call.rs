@@ -1,7 +1,7 @@
 //! One attempt at a call, which ends early if the table is down.
 
 use super::OutageWatch;
-use super::health::MOST_FAILURES;
+use super::circuit_breaker::MAX_FAILURES;
 use crate::table::Fault;
 use crate::{RefusalCause, Runtime, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
@@ -10,11 +10,11 @@ use std::pin::{Pin, pin};
 use std::time::Duration;
 
 const TICK: Duration = Duration::from_millis(250);
-/// A diagnosis begins when the table has answered no call for this many ticks.
+/// A probe round begins when the table has answered no call for this many ticks.
 const SILENT_TICKS: u32 = 3;
 
 /// Why an attempt has no outcome.
-pub(crate) struct GivenUp {
+pub(crate) struct AbandonedCall {
     pub(crate) was_sent: bool,
 }
 
@@ -27,37 +27,37 @@ impl OutageWatch {
         is_retry: bool,
         lost: u32,
         call: Pin<&mut impl Future<Output = (Result<T, Fault>, S)>>,
-    ) -> Result<(Result<T, Fault>, S), GivenUp> {
+    ) -> Result<(Result<T, Fault>, S), AbandonedCall> {
         // A call beside this one may be making the last attempt.
-        if lost + 1 >= MOST_FAILURES || !self.health.admits(is_retry).await {
-            return Err(GivenUp { was_sent: false });
+        if lost + 1 >= MAX_FAILURES || !self.breaker.admits(is_retry).await {
+            return Err(AbandonedCall { was_sent: false });
         }
         // The usual waits would use up the attempts within half a second.
-        if lost >= MOST_FAILURES / 2 {
+        if lost >= MAX_FAILURES / 2 {
             runtime.sleep.sleep(TICK).await;
         }
-        match select(call, pin!(self.silence(runtime))).await {
+        match select(call, pin!(self.wait_until_down(runtime))).await {
             Either::Left(((result, state), _)) => {
-                self.health.note(result.as_ref().err());
+                self.breaker.record_result(result.as_ref().err());
                 Ok((result.map_err(retry_expired_credentials), state))
             }
-            Either::Right(_) => Err(GivenUp { was_sent: true }),
+            Either::Right(_) => Err(AbandonedCall { was_sent: true }),
         }
     }
 
     pub(crate) fn error(&self, is_outcome_unknown: bool, cause: &str) -> StoreError {
-        self.health.error(is_outcome_unknown, cause)
+        self.breaker.error(is_outcome_unknown, cause)
     }
 
     /// Ends once the table is down. It counts ticks and not time, so that a process that was stalled blames nothing on the table.
-    async fn silence(&self, runtime: &Runtime) {
+    async fn wait_until_down(&self, runtime: &Runtime) {
         let mut silent = 0;
-        while self.health.down_for().is_none() {
-            let answers = self.health.answers();
+        while self.breaker.down_for().is_none() {
+            let responses = self.breaker.responses();
             runtime.sleep.sleep(TICK).await;
-            silent = if self.health.answers() == answers { silent + 1 } else { 0 };
+            silent = if self.breaker.responses() == responses { silent + 1 } else { 0 };
             if silent == SILENT_TICKS {
-                self.health.diagnose().await;
+                self.breaker.run_probes().await;
                 silent = 0;
             }
         }

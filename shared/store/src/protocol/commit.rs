@@ -88,12 +88,12 @@ impl Store {
         let mut writes: Vec<Write> = actions.into_iter().map(|action| self.write(name, action)).chain(raises).collect();
         writes[guard].tests.push(layout.test());
         self.yield_until(held_until).await;
-        let sighted = self.sight_commit(&writes).map(Box::new);
+        let recorded = self.record_commit(&writes).map(Box::new);
         let outcome = self.send(Sending { decisive, scope, everywhere_from, ..self.sending(writes)? }).await?;
         if outcome == Outcome::Committed
-            && let Some(sighted) = sighted
+            && let Some(recorded) = recorded
         {
-            sighted.committed()?;
+            recorded.committed()?;
         }
         if outcome == Outcome::Overtaken && read.is_none() {
             // The next attempt would not notice another layout by its own reads.

@@ -169,7 +169,7 @@ impl Store {
             shared: Arc::clone(&self.shared),
             pending_authorization: None,
             trace: None,
-            basis: None,
+            read_set: None,
             author: None,
         }
     }

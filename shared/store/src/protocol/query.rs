@@ -32,7 +32,7 @@ impl Store {
         loop {
             let page = self.shared.table.range(range, self.consistency()).await?;
             limits::check_page(range, &page)?;
-            self.sight_page(range, &page.items)?;
+            self.record_page(range, &page.items)?;
             if items.is_empty() {
                 *items = page.items;
             } else {

@@ -84,7 +84,7 @@ impl Store {
             (outcome.map(|()| std::mem::take(&mut found)), found)
         });
         let found = read.await?;
-        self.sight_items(addresses, &found)?;
+        self.record_reads(addresses, &found)?;
         Ok(found)
     }
 
@@ -109,7 +109,7 @@ impl Store {
             return Ok(());
         }
         if count_read(found) > read_before {
-            self.note_partial_answer();
+            self.record_partial_response();
         }
         Err(Fault::Busy("keys left unprocessed".to_owned()))
     }

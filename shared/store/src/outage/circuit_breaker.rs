@@ -11,45 +11,45 @@ use std::pin::pin;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// After this many failures in a row, calls wait for a diagnosis.
+/// After this many failures in a row, calls wait for a probe round.
 const SUSPICIOUS_FAILURES: u32 = 3;
 /// The failures in a row, with those of the probes, after which the table is down.
-pub(super) const MOST_FAILURES: u32 = 10;
+pub(super) const MAX_FAILURES: u32 = 10;
 /// Many calls can fail together on one hot partition, so their number alone decides nothing.
-const FEWEST_PROBES: u32 = 4;
-/// The probes from this step on use new connections. Most diagnoses end earlier, and keep the pool.
+const MIN_PROBES: u32 = 4;
+/// The probes from this step on use new connections. Most probe rounds end earlier, and keep the pool.
 const RECONNECT_STEP: u32 = 2;
-const STEPS: u32 = MOST_FAILURES - SUSPICIOUS_FAILURES;
-/// The time between the probes of a diagnosis. Together with the silence before them, the usual steps stay under 3 seconds.
+const STEPS: u32 = MAX_FAILURES - SUSPICIOUS_FAILURES;
+/// The time between the probes of a probe round. Together with the silence before them, the usual steps stay under 3 seconds.
 const STEP: Duration = Duration::from_millis(242);
-/// An overloaded table throttles about every second probe, and a fleet makes thousands of diagnoses, so seven probes would misjudge it.
+/// An overloaded table throttles about every second probe, and a fleet makes thousands of probe rounds, so seven probes would misjudge it.
 const OVERLOAD_STEPS: u32 = 25;
 /// For how long a table counts as overloaded after it has throttled a call and answered the next.
 const OVERLOAD_MEMORY: Duration = Duration::from_secs(10);
 /// For how long the cause of a failure explains later errors. An attempt times out after 5 seconds.
 const CAUSE_MEMORY: Duration = Duration::from_secs(6);
 /// A table that needs longer for a read would be found down again.
-const BACKGROUND_PATIENCE: Duration = Duration::from_millis(2_500);
+const BACKGROUND_TIMEOUT: Duration = Duration::from_millis(2_500);
 /// A request probes if nothing else has for this long. That is so in a function, which is frozen between requests.
 const PROBE_PAUSE: Duration = Duration::from_millis(1_250);
-const BRIEF_PATIENCE: Duration = Duration::from_millis(70);
+const BRIEF_TIMEOUT: Duration = Duration::from_millis(70);
 /// An older verdict may hide that the table is back, so the next probe gets the time for a new connection.
 const VERDICT_LIFETIME: Duration = Duration::from_secs(4);
-const FULL_PATIENCE: Duration = Duration::from_secs(1);
+const FULL_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
-pub(super) struct Health {
+pub(super) struct CircuitBreaker {
     name: String,
     concurrency: Concurrency,
     table: Arc<dyn Table>,
     runtime: Runtime,
-    state: Mutex<State>,
+    state: Mutex<BreakerState>,
 }
 
 #[derive(Debug, Default)]
-struct State {
+struct BreakerState {
     /// How many calls the table has answered.
-    answers: u64,
+    responses: u64,
     /// The failures since the last answer.
     failures: u32,
     /// When a call last failed, in milliseconds, and why.
@@ -58,7 +58,7 @@ struct State {
     throttled: u32,
     /// When an answer last followed throttling that was no outage, in milliseconds.
     overloaded: Option<u64>,
-    diagnosis: Option<Shared<BoxFuture<'static, ()>>>,
+    probing: Option<Shared<BoxFuture<'static, ()>>>,
     /// The last probe that a request has begun during the outage.
     probe: Option<Shared<BoxFuture<'static, ()>>>,
     outage: Option<Outage>,
@@ -81,13 +81,13 @@ enum ProbeRound {
     Interrupted,
 }
 
-impl Health {
+impl CircuitBreaker {
     pub(super) fn new(name: &str, concurrency: Concurrency, table: Arc<dyn Table>, runtime: Runtime) -> Self {
         Self { name: name.to_owned(), concurrency, table, runtime, state: Mutex::default() }
     }
 
-    pub(super) fn answers(&self) -> u64 {
-        lock(&self.state).answers
+    pub(super) fn responses(&self) -> u64 {
+        lock(&self.state).responses
     }
 
     pub(super) fn down_for(&self) -> Option<Duration> {
@@ -106,7 +106,7 @@ impl Health {
     }
 
     /// Notes the end of a call, and returns whether the table has answered. A conflict or denied access is an answer.
-    pub(super) fn note(&self, fault: Option<&Fault>) -> bool {
+    pub(super) fn record_result(&self, fault: Option<&Fault>) -> bool {
         let mut state = lock(&self.state);
         if let Some(
             Fault::Busy(why)
@@ -119,11 +119,14 @@ impl Health {
             state.last_failure = Some((self.runtime.now_millis(), why.clone()));
             return false;
         }
-        let answers = state.answers + 1;
+        let responses = state.responses + 1;
         let shows_overload = state.throttled > 0 && state.outage.is_none();
         let overloaded = if shows_overload { Some(self.runtime.now_millis()) } else { state.overloaded };
         let last_failure = state.last_failure.take();
-        let before = std::mem::replace(&mut *state, State { answers, last_failure, overloaded, ..State::default() });
+        let before = std::mem::replace(
+            &mut *state,
+            BreakerState { responses, last_failure, overloaded, ..BreakerState::default() },
+        );
         drop(state);
         if let Some(outage) = before.outage {
             tracing::warn!(
@@ -144,31 +147,31 @@ impl Health {
         if is_down {
             Box::pin(self.probe_for_request()).await;
         } else if is_retry && failures >= SUSPICIOUS_FAILURES {
-            self.diagnose().await;
+            self.run_probes().await;
         }
         self.down_for().is_none()
     }
 
-    /// Ends when the table has answered any call, or is down. All callers share one diagnosis.
-    pub(super) async fn diagnose(self: &Arc<Self>) {
-        let diagnosis = {
+    /// Ends when the table has answered any call, or is down. All callers share one probe round.
+    pub(super) async fn run_probes(self: &Arc<Self>) {
+        let probing = {
             let mut state = lock(&self.state);
             if state.outage.is_some() {
                 return;
             }
-            let answers = state.answers;
-            state.diagnosis.get_or_insert_with(|| Arc::clone(self).run_diagnosis(answers).boxed().shared()).clone()
+            let responses = state.responses;
+            state.probing.get_or_insert_with(|| Arc::clone(self).probe_then_open(responses).boxed().shared()).clone()
         };
-        diagnosis.await;
+        probing.await;
     }
 
-    async fn run_diagnosis(self: Arc<Self>, answers: u64) {
-        while self.probe_in_steps(answers).await == ProbeRound::Interrupted {}
+    async fn probe_then_open(self: Arc<Self>, responses: u64) {
+        while self.probe_in_steps(responses).await == ProbeRound::Interrupted {}
         let cause = self.recent_failure().unwrap_or_else(|| "no response".to_owned());
         let now = self.runtime.now_millis();
         let mut state = lock(&self.state);
-        if state.answers == answers {
-            state.diagnosis = None;
+        if state.responses == responses {
+            state.probing = None;
             state.outage = Some(Outage { since: now, probed: now, confirmed: now });
             tracing::error!(
                 table = self.name,
@@ -178,23 +181,23 @@ impl Health {
         }
     }
 
-    async fn probe_in_steps(&self, answers: u64) -> ProbeRound {
+    async fn probe_in_steps(&self, responses: u64) -> ProbeRound {
         let first_copy = self.any_copy();
         let mut probes = Vec::new();
         for (step, copy) in (0..OVERLOAD_STEPS).zip(first_copy..) {
-            let is_patient = self.may_be_overloaded(step);
-            if step >= STEPS && !is_patient {
+            let may_be_overloaded = self.may_be_overloaded(step);
+            if step >= STEPS && !may_be_overloaded {
                 break;
             }
             if step == RECONNECT_STEP {
                 self.table.reconnect();
             }
-            if is_patient || step < FEWEST_PROBES || lock(&self.state).failures < MOST_FAILURES {
-                probes.push(self.answer_to_probe(copy % COPIES).boxed());
+            if may_be_overloaded || step < MIN_PROBES || lock(&self.state).failures < MAX_FAILURES {
+                probes.push(self.probe_or_wait(copy % COPIES).boxed());
             }
             let began = self.runtime.now_millis();
             select(select_all(&mut probes), pin!(self.runtime.sleep.sleep(STEP))).await;
-            if self.answers() != answers {
+            if self.responses() != responses {
                 break;
             }
             if self.age_of(began) > STEP + PROBE_PAUSE {
@@ -212,10 +215,10 @@ impl Health {
     }
 
     pub(super) async fn probe_in_background(self: &Arc<Self>) {
-        // The requests that began a diagnosis may all have left.
-        let diagnosis = lock(&self.state).diagnosis.clone();
-        if let Some(diagnosis) = diagnosis {
-            return diagnosis.await;
+        // The requests that began a probe round may all have left.
+        let probing = lock(&self.state).probing.clone();
+        if let Some(probing) = probing {
+            return probing.await;
         }
         // After a pause of the process, this starts the probe that requests wait for. Otherwise it returns at once.
         self.probe_for_request().await;
@@ -224,7 +227,7 @@ impl Health {
             Some(outage) => outage.probed = now,
             None => return,
         }
-        self.probe_within(BACKGROUND_PATIENCE).await;
+        self.probe_within(BACKGROUND_TIMEOUT).await;
     }
 
     /// The calls of a request share its probe. Otherwise the second would fail the request, and cancel the probe of the first.
@@ -241,21 +244,21 @@ impl Health {
         if self.age_of(outage.probed) >= PROBE_PAUSE {
             outage.probed = self.runtime.now_millis();
             let is_verdict_old = self.age_of(outage.confirmed) >= VERDICT_LIFETIME;
-            let patience = if is_verdict_old { FULL_PATIENCE } else { BRIEF_PATIENCE };
-            let health = Arc::clone(self);
-            state.probe = Some(async move { health.probe_within(patience).await }.boxed().shared());
+            let timeout = if is_verdict_old { FULL_TIMEOUT } else { BRIEF_TIMEOUT };
+            let breaker = Arc::clone(self);
+            state.probe = Some(async move { breaker.probe_within(timeout).await }.boxed().shared());
         }
         state.probe.clone()
     }
 
     /// Probes on a new connection, because a dead one would prolong the outage.
-    async fn probe_within(&self, patience: Duration) {
+    async fn probe_within(&self, timeout: Duration) {
         self.table.reconnect();
         let began = self.runtime.now_millis();
         let probe = pin!(self.probe(self.any_copy()).map(|_| true));
-        let timer = pin!(self.runtime.sleep.sleep(patience).map(|()| patience >= FULL_PATIENCE));
+        let timer = pin!(self.runtime.sleep.sleep(timeout).map(|()| timeout >= FULL_TIMEOUT));
         let (is_conclusive, _) = select(probe, timer).await.factor_first();
-        let was_paused = self.age_of(began) > patience + STEP;
+        let was_paused = self.age_of(began) > timeout + STEP;
         if is_conclusive
             && !was_paused
             && let Some(outage) = &mut lock(&self.state).outage
@@ -265,7 +268,7 @@ impl Health {
     }
 
     /// Ends only if the table answers.
-    async fn answer_to_probe(&self, copy: u8) {
+    async fn probe_or_wait(&self, copy: u8) {
         if !self.probe(copy).await {
             std::future::pending::<()>().await;
         }
@@ -275,9 +278,9 @@ impl Health {
     async fn probe(&self, copy: u8) -> bool {
         match self.table.read(&[Key::Settings(Scope::Shared, copy).address()], Consistency::Strong).await {
             Ok(found) if found.contains(&Found::Unread) => {
-                self.note(Some(&Fault::Busy("keys left unprocessed".to_owned())))
+                self.record_result(Some(&Fault::Busy("keys left unprocessed".to_owned())))
             }
-            read => self.note(read.as_ref().err()),
+            read => self.record_result(read.as_ref().err()),
         }
     }
 

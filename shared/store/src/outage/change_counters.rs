@@ -1,0 +1,225 @@
+//! The counters of the things that cached responses and credentials rest on.
+//!
+//! Epochs cannot tell what has become untrue, since one change replaces the epoch of many subjects. So each thing has a counter, which
+//! `invalidation` moves on. A counter lives only while a [`ReadSet`] holds it, so nothing that matters is ever evicted.
+
+use super::lock;
+use crate::Head;
+use crate::access::key::POLICY_PK;
+use registrar_model::Version;
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, Weak};
+
+/// About what a held counter takes beside its name, in its read set and in the index.
+const COUNTER_BYTES: usize = 288;
+
+/// How much of a thing has changed. Only a subject has the lower scopes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ChangeScope {
+    Settings,
+    /// It has another latest version, or one version has changed whose own counter says so.
+    Latest,
+    Whole,
+}
+
+/// Its arrays have one number for each scope, which covers the higher scopes too.
+#[derive(Debug, Default)]
+pub(super) struct ChangeCounter {
+    /// The revision at which a change was last read.
+    changed_at: [u64; 3],
+    /// The commits of this process, and the times that the thing was found missing.
+    events: [u64; 3],
+    summary: Option<VersionSummary>,
+    /// The revision of the last commit of this process, whose changes are noted exactly.
+    own_revision: Option<u64>,
+}
+
+/// What a head tells of the versions of its subject.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct VersionSummary {
+    live: u64,
+    total: u64,
+    highest: u64,
+    latest: Option<Version>,
+    deleted_through: u64,
+    is_alias: bool,
+}
+
+impl VersionSummary {
+    fn of(head: &Head) -> Self {
+        let Head { live, total, latest, deleted_through, .. } = *head;
+        let highest = head.highest.map_or(0, |version| version.get().into());
+        Self { live, total, highest, latest, deleted_through, is_alias: head.alias().is_some() }
+    }
+
+    /// A head does not say which version was deleted, so anything but new versions changes the whole subject.
+    fn change_to(self, new: Self) -> ChangeScope {
+        let added = new.total.saturating_sub(self.total);
+        let latest = self.latest.max(new.latest);
+        let grown =
+            Self { live: self.live + added, total: self.total + added, highest: self.highest + added, latest, ..self };
+        if new == self {
+            ChangeScope::Settings
+        } else if new == grown {
+            ChangeScope::Latest
+        } else {
+            ChangeScope::Whole
+        }
+    }
+}
+
+impl ChangeCounter {
+    pub(super) fn note_event(&mut self, scope: ChangeScope) {
+        self.events[..=scope as usize].iter_mut().for_each(|events| *events += 1);
+    }
+
+    /// Reads may end in any order, so an older revision says nothing.
+    pub(super) fn note_revision(&mut self, revision: u64, scope: ChangeScope) {
+        if revision > self.revision() {
+            self.changed_at[..=scope as usize].fill(revision);
+        }
+    }
+
+    pub(super) fn note_head(&mut self, head: &Head) {
+        if head.revision < self.revision() {
+            return;
+        }
+        let summary = VersionSummary::of(head);
+        let scope = self.summary.replace(summary).map_or(ChangeScope::Whole, |before| before.change_to(summary));
+        let is_own = self.own_revision == Some(head.revision);
+        self.note_revision(head.revision, if is_own { ChangeScope::Settings } else { scope });
+    }
+
+    pub(super) fn note_own_revision(&mut self, revision: u64) {
+        self.own_revision = Some(revision);
+    }
+
+    pub(super) fn has_live_versions(&self) -> bool {
+        self.summary.is_some_and(|summary| summary.live > 0)
+    }
+
+    fn revision(&self) -> u64 {
+        self.changed_at[ChangeScope::Settings as usize]
+    }
+}
+
+/// The counters that anything holds, by the names of their things.
+#[derive(Debug, Default)]
+pub(super) struct ChangeCounters(Mutex<HashMap<Box<str>, Weak<Mutex<ChangeCounter>>>>);
+
+impl ChangeCounters {
+    fn counter(&self, name: &str) -> Arc<Mutex<ChangeCounter>> {
+        let mut counters = lock(&self.0);
+        if let Some(counter) = counters.get(name).and_then(Weak::upgrade) {
+            return counter;
+        }
+        if counters.len() == counters.capacity() {
+            counters.retain(|_, counter| counter.strong_count() > 0);
+            let living = counters.len();
+            counters.reserve(living);
+        }
+        let counter = Arc::default();
+        counters.insert(name.into(), Arc::downgrade(&counter));
+        counter
+    }
+
+    pub(super) fn change(&self, name: &str, change: impl FnOnce(&mut ChangeCounter)) {
+        let counter = lock(&self.0).get(name).and_then(Weak::upgrade);
+        if let Some(counter) = counter {
+            change(&mut lock(&counter));
+        }
+    }
+
+    pub(super) fn note_missing(&self, name: &str) {
+        self.change(name, |counter| counter.note_event(ChangeScope::Whole));
+    }
+
+    pub(super) fn names_after(&self, prefix: &str) -> Vec<Box<str>> {
+        lock(&self.0).keys().filter(|name| name.starts_with(prefix)).cloned().collect()
+    }
+}
+
+/// The things that a response or a caller was read from, as they were then.
+#[derive(Debug, Default)]
+pub struct ReadSet {
+    /// A request reads the items of its caller along with its own, but its response is for other callers too.
+    pub(super) is_of_caller: bool,
+    held: Mutex<BTreeMap<Box<str>, ReadEntry>>,
+}
+
+#[derive(Debug)]
+struct ReadEntry {
+    counter: Arc<Mutex<ChangeCounter>>,
+    events: [u64; 3],
+    /// The revision of the first read, since a part of the response may come from it.
+    revision: Option<u64>,
+    /// Whether it is a subject whose versions have counters of their own here. An alias has none.
+    has_versions: bool,
+}
+
+impl ReadEntry {
+    fn has_no_change_of(&self, scope: ChangeScope) -> bool {
+        let at = if self.has_versions { scope } else { ChangeScope::Settings } as usize;
+        let counter = lock(&self.counter);
+        counter.events[at] == self.events[at] && self.revision.is_none_or(|revision| counter.changed_at[at] <= revision)
+    }
+}
+
+impl ReadSet {
+    pub(crate) fn of_caller() -> Self {
+        Self { is_of_caller: true, ..Self::default() }
+    }
+
+    /// Whether the process has seen none of it change, nor another version become the latest.
+    pub fn is_unchanged(&self) -> bool {
+        self.has_no_change_of(ChangeScope::Latest)
+    }
+
+    /// Whether the process has seen none of it change, whatever became of the other versions of its subjects.
+    pub fn has_same_versions(&self) -> bool {
+        self.has_no_change_of(ChangeScope::Whole)
+    }
+
+    /// Whether the process has seen no change of the policy.
+    pub(crate) fn has_same_policy(&self) -> bool {
+        lock(&self.held).get(POLICY_PK).is_none_or(|held| held.has_no_change_of(ChangeScope::Whole))
+    }
+
+    /// Whether the process has seen no change of anything but the policy.
+    pub(crate) fn is_unchanged_except_policy(&self) -> bool {
+        lock(&self.held).iter().all(|(name, held)| &**name == POLICY_PK || held.has_no_change_of(ChangeScope::Latest))
+    }
+
+    /// About the bytes that it has on the heap.
+    pub fn memory(&self) -> usize {
+        lock(&self.held).keys().map(|name| COUNTER_BYTES + 2 * name.len()).sum::<usize>() + 2 * COUNTER_BYTES
+    }
+
+    fn has_no_change_of(&self, scope: ChangeScope) -> bool {
+        lock(&self.held).values().all(|held| held.has_no_change_of(scope))
+    }
+
+    pub(super) fn hold(&self, counters: &ChangeCounters, name: &str) {
+        let mut held = lock(&self.held);
+        if !held.contains_key(name) {
+            let counter = counters.counter(name);
+            let events = lock(&counter).events;
+            held.insert(name.into(), ReadEntry { counter, events, revision: None, has_versions: false });
+        }
+    }
+
+    /// From here on, the counter of a version tells what becomes of it. A commit of this process during its read may have missed that
+    /// counter, and then any change of the subject counts.
+    pub(super) fn depend_on_versions(&self, subject: &str, own_commits: u64) {
+        if let Some(held) = lock(&self.held).get_mut(subject) {
+            let at = ChangeScope::Latest as usize;
+            held.has_versions = lock(&held.counter).events[at] == held.events[at] + own_commits;
+        }
+    }
+
+    pub(super) fn note_read(&self, name: &str, revision: u64) {
+        if let Some(held) = lock(&self.held).get_mut(name) {
+            held.revision.get_or_insert(revision);
+        }
+    }
+}
