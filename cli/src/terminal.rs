@@ -13,11 +13,13 @@ pub(crate) enum Terminal {
     Normal,
     /// Without the lines that only inform.
     Quiet,
+    /// With every detail of a report.
+    Verbose,
 }
 
 impl Reporter for Terminal {
     fn note(&self, line: &str) {
-        if *self == Self::Normal {
+        if *self != Self::Quiet {
             note(line);
         }
     }
@@ -27,7 +29,7 @@ impl Reporter for Terminal {
     }
 
     fn report(&self, report: &[String]) {
-        if *self == Self::Normal && self.is_for_person() {
+        if *self != Self::Quiet && self.is_for_person() {
             return write_err(&lines(report));
         }
         for line in report {
@@ -37,6 +39,10 @@ impl Reporter for Terminal {
 
     fn is_for_person(&self) -> bool {
         std::io::stderr().is_terminal()
+    }
+
+    fn is_verbose(&self) -> bool {
+        *self == Self::Verbose
     }
 
     fn given_flags(&self, names: &[&str]) -> Vec<String> {

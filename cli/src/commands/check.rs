@@ -4,7 +4,7 @@ use crate::failure::{Exit, Failure};
 use crate::flags::level_parser;
 use crate::help::online;
 use crate::output::note;
-use crate::review::hints::affected_by;
+use crate::review::hints::{affected_by, or_noted};
 use crate::review::history::HistoryFlags;
 use crate::review::report::ReportFlags;
 use crate::sources::SchemaSource;
@@ -13,7 +13,10 @@ use registrar_client::Silent;
 use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
 use registrar_sources::push::{GivenReference, Submission};
-use registrar_sources::review::{FixError, Histories, Purpose, Review, SchemaReport, SubjectCheck, Verdict};
+use registrar_sources::review::{
+    FixError, Histories, Purpose, Review, SchemaReport, SubjectCheck, Verdict, find_subject_hazards,
+};
+use registrar_text::Command;
 use std::collections::HashSet;
 
 const MAX_FIX_ROUNDS: usize = 20;
@@ -58,6 +61,8 @@ impl Check {
             level: self.level,
             policy: self.lenient.then_some(Policy::Lenient),
             renames: self.rename.clone(),
+            command: self.history.check_editable().is_ok().then(repeat_command),
+            reads_all_versions: true,
             ..Review::new(self.report.reporter())
         };
         let is_written = !self.fix || self.fix_files(&review).await?;
@@ -71,8 +76,13 @@ impl Check {
     async fn fix_files(&self, review: &Review) -> Result<bool, Failure> {
         self.history.check_editable()?;
         // Only the report after the edits is printed.
-        let review =
-            Review { renames: review.renames.clone(), examples: ExampleSearch::none(), reporter: &Silent, ..*review };
+        let review = Review {
+            renames: review.renames.clone(),
+            examples: ExampleSearch::none(),
+            command: None,
+            reporter: &Silent,
+            ..*review
+        };
         let mut unused = self.rename.clone();
         let mut left = Vec::new();
         let mut edited = HashSet::new();
@@ -113,7 +123,7 @@ impl Check {
         if let Some(subject) = &self.history.subject {
             return Ok(vec![self.against_subject(&subject.to_string(), review).await?]);
         }
-        let Histories { all: histories, unchecked } =
+        let Histories { all: histories, unchecked, .. } =
             self.history.compare(Purpose::Check(self.level), review.reporter).await?;
         let refused = self.history.refusals(&histories, review.reporter)?;
         let mut reports = Vec::new();
@@ -133,19 +143,43 @@ impl Check {
     async fn against_subject(&self, subject: &str, review: &Review) -> Result<SchemaReport, Failure> {
         let HistoryFlags { sources, references, .. } = &self.history;
         let source = self.history.only_source()?;
-        let client = sources.server.open().await?.uncounted();
+        let client = sources.server.open().await?.uncounted().with_reference_cache();
         let search = sources.search(source.path(), &[])?;
         let subject = &search.project.in_context(subject);
-        let SchemaSource::Path(path) = source else {
+        let (new, mut report) = if let SchemaSource::Path(path) = source {
+            let submission = Submission::new(&client, &search, (subject, path), references, review.reporter).await?;
+            (submission.linked().await?, submission.check(review).await?)
+        } else {
             let new = GivenReference::link(&client, subject, references, sources.load_one(source).await?).await?;
             let body = (source.path().is_some() && references.is_empty()).then(|| new.request_alone()).flatten();
             let report = SubjectCheck::new(&client, subject, review).judge(&new, body).await?;
-            return Ok(SchemaReport { affected: affected_by(&client, subject, &new).await, ..report });
+            (new, report)
         };
-        let submission = Submission::new(&client, &search, (subject, path), references, review.reporter).await?;
-        let (new, report) = (submission.linked().await?, submission.check(review).await?);
-        Ok(SchemaReport { affected: affected_by(&client, subject, &new).await, ..report })
+        let hazards = find_subject_hazards(&client, subject, &new, &search.project.settings_of(&new.own)).await;
+        report.warnings.extend(or_noted("the effects on tags and rules", hazards));
+        report.affected = affected_by(&client, subject, &new).await;
+        Ok(report)
     }
+}
+
+/// Returns the command as the user has given it, without `--fix` and the flags that only shape the report.
+fn repeat_command() -> Command {
+    let arguments = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
+    let mut words = arguments.skip(1).collect::<Vec<_>>();
+    if let Some(position) = words.iter().position(|word| word == "check") {
+        words.remove(position);
+    }
+    let mut words = words.iter().map(String::as_str);
+    let mut flags = Vec::new();
+    while let Some(word) = words.next() {
+        match word {
+            "--" => break,
+            "--format" => _ = words.next(),
+            "--format=github" | "--fix" | "--verbose" => {}
+            _ => flags.push(word),
+        }
+    }
+    Command::new("check", &words.collect::<Vec<_>>()).flags(flags)
 }
 
 fn parse_rename(text: &str) -> Result<Rename, &'static str> {

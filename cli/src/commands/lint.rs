@@ -1,27 +1,34 @@
 //! `registrar lint`.
 
 use crate::failure::Failure;
+use crate::flags::level_parser;
 use crate::help::online;
 use crate::review::history::HistoryFlags;
 use crate::review::report::ReportFlags;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use registrar_client::Reporter;
-use registrar_formats::review::{LintRule, lint, resolved_outline};
+use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
+use registrar_model::{Level, Policy};
 use registrar_sources::LinkedSchema;
-use registrar_sources::review::{Finding, Histories, History, Purpose, SchemaReport, Verdict};
-use std::collections::HashSet;
+use registrar_sources::push::GivenReference;
+use registrar_sources::review::{Linter, Purpose, Review, SchemaReport};
 use strum::VariantNames;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar lint order.proto --git origin/main"]))]
 pub(crate) struct Lint {
     /// Do not report this rule; may be repeated
-    #[arg(long, value_name = "RULE", value_parser = PossibleValuesParser::new(LintRule::VARIANTS))]
+    #[arg(long, value_name = "RULE", value_parser = PossibleValuesParser::new([LintRule::VARIANTS, &[DATA_LOSS_RULE]].concat()))]
     allow: Vec<String>,
     /// Do not report this type or field, such as Order.note; may be repeated
     #[arg(long, value_name = "PATH")]
     ignore: Vec<String>,
+    /// With a level that checks forward, also find what old consumers lose [default: the level in registrar.toml or of the subject, or BACKWARD]
+    #[arg(long, ignore_case = true, value_parser = level_parser())]
+    level: Option<Level>,
+    /// Also find the losses that the LENIENT policy lets through in JSON Schema
+    #[arg(long)]
+    lenient: bool,
     #[command(flatten)]
     report: ReportFlags,
     #[command(flatten)]
@@ -30,71 +37,52 @@ pub(crate) struct Lint {
 
 impl Lint {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let Histories { all: histories, unchecked } = match &self.history.subject {
-            Some(subject) => {
-                Histories { all: vec![self.history.all_versions_of(subject).await?], unchecked: Vec::new() }
-            }
-            None => self.history.compare(Purpose::Lint, self.report.reporter()).await?,
+        let review = Review {
+            level: self.level,
+            policy: self.lenient.then_some(Policy::Lenient),
+            ..Review::new(self.report.reporter())
         };
-        let mut reports = histories.into_iter().map(|history| self.judge(history)).collect::<Result<Vec<_>, _>>()?;
-        reports.extend(unchecked);
+        let linter = Linter {
+            review: &review,
+            allowed_rules: &self.allow,
+            ignored_paths: &self.ignore,
+            has_revision: self.history.names_earlier_versions() && self.history.subject.is_none(),
+            reports_only_new: self.history.uses_git(),
+        };
+        let mut reports = if let Some(subject) = &self.history.subject {
+            vec![self.against_subject(&subject.to_string(), &linter).await?]
+        } else {
+            let histories = self.history.compare(Purpose::Lint, review.reporter).await?;
+            for history in histories.all.iter().filter(|history| !history.is_unchanged) {
+                warn_if_rust_fails(&history.new, &review);
+            }
+            linter.lint_files(histories)?
+        };
+        SchemaReport::merge_causes(&mut reports);
         self.report.conclude(&reports, self.history.sources.server.output)
     }
 
-    fn judge(
-        &self,
-        History { new, mut earlier, is_unchanged, settings, .. }: History,
-    ) -> Result<SchemaReport, Failure> {
-        if is_unchanged {
-            // A changed import may have taken a type away.
-            if !earlier.iter().all(|old| old.has_texts_of(&new))
-                && let Err(error) = new.validated()
-            {
-                return Ok(SchemaReport::invalid(&new.own, &error));
-            }
-            return Ok(SchemaReport {
-                source: new.own.label.clone(),
-                verdict: Verdict::Clean,
-                is_unedited: true,
-                ..SchemaReport::default()
-            });
-        }
-        let outlined = match new.validated().and_then(|schema| Ok(resolved_outline(&schema)?)) {
-            Ok(outlined) => outlined,
-            Err(error) => return Ok(SchemaReport::invalid(&new.own, &error)),
-        };
-        if let Some(why) = why_rust_fails(&new.parsed()?) {
-            self.report.reporter().warn(&format!("{}: consumers in Rust will fail, because {why}", new.own.label));
-        }
-        // A version that is registered or committed already is not its own predecessor.
-        earlier.pop_back_if(|last| last.has_texts_of(&new));
-        let outline = |one: &LinkedSchema| resolved_outline(&one.parsed()?).map_err(|error| one.invalid(&error));
-        let outlines = earlier.iter().map(outline).collect::<Result<Vec<_>, _>>()?;
-        let mut lints = lint(&outlines, &outlined);
-        lints.extend(new.ineffective_attributes());
-        if self.history.uses_git()
-            && !lints.is_empty()
-            && let Some((base, before)) = outlines.split_last()
-        {
-            let in_text = earlier.back().into_iter().flat_map(LinkedSchema::ineffective_attributes);
-            let known: HashSet<_> =
-                lint(before, base).into_iter().chain(in_text).map(|one| (one.path, one.message)).collect();
-            lints.retain(|one| !known.contains(&(one.path.clone(), one.message.clone())));
-        }
-        let is_accepted = settings.acceptance(earlier.back(), &new).is_some();
-        let lints =
-            lints.into_iter().filter(|one| !is_accepted && !self.ignore.contains(&one.path) && !settings.exempts(one));
-        let findings = lints.map(|one| Finding {
-            kind: one.rule.into(),
-            path: Some(one.path),
-            against: one.earlier.map(|index| earlier[index].own.label.clone()),
-            message: one.message,
-            ..Finding::default()
-        });
-        let findings: Vec<_> = findings.filter(|one| !self.allow.iter().any(|rule| rule == one.kind)).collect();
-        let verdict = if findings.is_empty() { Verdict::Clean } else { Verdict::Flawed };
-        Ok(SchemaReport { source: new.own.label.clone(), verdict, findings, ..SchemaReport::default() }
-            .located_in(&new))
+    async fn against_subject(&self, subject: &str, linter: &Linter<'_>) -> Result<SchemaReport, Failure> {
+        let HistoryFlags { sources, references, .. } = &self.history;
+        let source = self.history.only_source()?;
+        let project = sources.search(source.path(), &[])?.project;
+        let subject = project.in_context(subject);
+        let new = sources.load_one(source).await?;
+        let client = sources.server.open().await?;
+        let new = GivenReference::link(&client, &subject, references, new).await?;
+        warn_if_rust_fails(&new, linter.review);
+        let settings = project.settings_of(&new.own);
+        Ok(linter.lint_against_subject(&client, &subject, new, settings).await?)
+    }
+}
+
+fn warn_if_rust_fails(new: &LinkedSchema, review: &Review) {
+    // An invalid schema has a report of its own.
+    if let Ok(schema) = new.parsed()
+        && let Some(why) = why_rust_fails(&schema)
+        && new.validated().is_ok()
+    {
+        review.reporter.warn(&format!("{}: consumers in Rust will fail, because {why}", new.own.label));
     }
 }
 

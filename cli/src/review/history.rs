@@ -6,7 +6,6 @@ use clap::Args;
 use registrar_client::Reporter;
 
 use registrar_sources::push::GivenReference;
-use registrar_sources::registered::{self, Depth};
 use registrar_sources::review::{Histories, History, Purpose, Revision, SchemaReport, against_sets, refusals};
 use registrar_sources::{SchemaSet, Search};
 use std::path::PathBuf;
@@ -77,21 +76,6 @@ impl HistoryFlags {
         Ok(source)
     }
 
-    /// Records of soft-deleted versions are still in topics, so those versions count too.
-    pub(crate) async fn all_versions_of(&self, subject: &SubjectName) -> Result<History, Failure> {
-        let source = self.only_source()?;
-        let project = self.sources.search(source.path(), &[])?.project;
-        let subject = project.in_context(&subject.to_string());
-        let new = self.sources.load_one(source).await?;
-        let client = self.sources.server.open().await?;
-        let new = GivenReference::link(&client, &subject, &self.references, new).await?;
-        let settings = project.settings_of(&new.own);
-        Ok(History {
-            settings,
-            ..History::new(new, registered::versions(&client, &subject, Depth::WithDeleted).await?)
-        })
-    }
-
     /// Returns the search, and the given sources or else the default ones.
     fn searched(&self) -> Result<(Search, Vec<SchemaSource>), Failure> {
         let search =
@@ -135,6 +119,7 @@ impl HistoryFlags {
             _ => self.load_paths(&search, &sources).await?,
         };
         new.report_omissions(reporter);
+        search.report_exclusions(reporter)?;
         if let Some(name) = &self.git {
             let revision = Revision { name, paths: &paths, renamed: &self.renamed, added: &self.added };
             return Ok(revision.histories(&search, new, purpose, reporter)?);

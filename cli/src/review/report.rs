@@ -4,7 +4,7 @@ use crate::failure::{Exit, Failure};
 use crate::output::{Output, allows_colours, write_unescaped};
 use crate::terminal::Terminal;
 use clap::{Args, ColorChoice, ValueEnum};
-use registrar_sources::review::{SchemaReport, Style};
+use registrar_sources::review::{SchemaReport, Style, Verdict};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io::IsTerminal;
@@ -26,6 +26,9 @@ pub(crate) struct ReportFlags {
     /// Print only findings and warnings
     #[arg(long, short)]
     pub(crate) quiet: bool,
+    /// Print every finding in full, and all ways out in place of the safest one
+    #[arg(long, conflicts_with = "quiet")]
+    verbose: bool,
 }
 
 pub(crate) fn is_coloured(choice: ColorChoice) -> bool {
@@ -69,7 +72,13 @@ impl ReportFlags {
     }
 
     pub(crate) fn reporter(&self) -> &'static Terminal {
-        if self.quiet { &Terminal::Quiet } else { &Terminal::Normal }
+        if self.quiet {
+            &Terminal::Quiet
+        } else if self.verbose {
+            &Terminal::Verbose
+        } else {
+            &Terminal::Normal
+        }
     }
 
     /// Prints the reports, and fails if one has a finding.
@@ -78,16 +87,21 @@ impl ReportFlags {
             reports.iter().filter(|report| !self.quiet || !report.findings.is_empty() || !report.warnings.is_empty());
         match output {
             Output::Json => output.show(&shown.map(|report| json!(report)).collect::<Value>(), "")?,
-            Output::Table if self.style().is_for_person() && reports.len() > 1 => {
-                let lines =
-                    shown.filter(|report| !report.is_unaffected()).flat_map(|report| report.lines(self.style()));
+            Output::Table if reports.len() > 1 => {
+                let lines = shown.flat_map(|report| report.lines_among_many(self.style()));
                 print_lines(lines.chain((!self.quiet).then(|| total(reports))))?;
             }
             Output::Table => print_lines(shown.flat_map(|report| report.lines(self.style())))?,
         }
+        let has_more = !self.verbose
+            && matches!(output, Output::Table)
+            && reports
+                .iter()
+                .any(|report| report.verdict == Verdict::Incompatible && !report.advice.ways_out.is_empty());
+        let hint = if has_more { "; --verbose shows all ways out" } else { "" };
         match reports.iter().filter(|report| !report.findings.is_empty()).count() {
             0 => Ok(()),
-            failed => Err(Exit::Finding.because(format!("schemas with findings: {failed} of {}", reports.len()))),
+            failed => Err(Exit::Finding.because(format!("schemas with findings: {failed} of {}{hint}", reports.len()))),
         }
     }
 }

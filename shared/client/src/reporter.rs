@@ -20,6 +20,12 @@ pub trait Reporter: Sync {
         false
     }
 
+    /// Returns whether the user has asked for every detail of a report.
+    #[doc(hidden)]
+    fn is_verbose(&self) -> bool {
+        false
+    }
+
     /// Returns those of the named flags that the user has given, with their values. A printed command repeats them.
     fn given_flags(&self, _names: &[&str]) -> Vec<String> {
         Vec::new()

@@ -1,14 +1,17 @@
-//! A piece of advice as data, and the one function that prints it.
+//! Advice as data, and its sentences.
+//!
+//! A report shows only the safest advice: the policy LENIENT if that is the fix, or else the best edit. Other edits, weaker
+//! levels and a new subject appear with `--verbose`, in JSON and in the web UI.
 
 use crate::explanation::MAX_LINE_CHARS;
-use crate::fix::{Fix, Objection};
+use crate::fix::{Fix, Objection, join_clauses};
 use crate::registry::{Registry, visible};
 use registrar_access::{Action, Grant};
 use registrar_api::{ErrorCode, Explanation, Validation};
 use registrar_client::{Call, calls};
 use registrar_formats::review::Cause;
 use registrar_model::Subject;
-use registrar_text::{Command, shell_word, shorten};
+use registrar_text::{Command, shorten};
 use serde::Serialize;
 use serde::ser::SerializeMap;
 
@@ -16,13 +19,20 @@ use serde::ser::SerializeMap;
 pub const REGISTRY_FLAGS: [&str; 3] = ["--url", "--profile", "--ca-file"];
 /// The flags without which a printed command would read a file differently.
 pub const SOURCE_FLAGS: [&str; 6] = ["--type", "--include", "-I", "--reference", "--config", "--env"];
-const MAX_DIFF_LINES: usize = 200;
+const MAX_DIFF_LINES: usize = 12;
+const MAX_VERBOSE_DIFF_LINES: usize = 200;
+const NO_EDIT: &str = "No edit was found that keeps this change and passes.";
 
 /// Something to do, or to know.
 #[derive(Clone, Debug)]
 pub enum Advice {
-    /// An edit that has passed the whole check, in one sentence.
-    Accepted(String),
+    /// A way out that leaves the break as it is.
+    Fallback {
+        /// What to do.
+        advice: Box<Self>,
+        /// Whether later changes go unchecked too. Such advice is given only on request.
+        ends_checks: bool,
+    },
     /// A command.
     Run {
         /// What it achieves, as the beginning of a sentence.
@@ -58,7 +68,7 @@ impl Advice {
     /// Returns the advice for people. A command ends its line, so that it can be copied.
     pub fn line(&self) -> String {
         match self {
-            Self::Accepted(what) => format!("This would be accepted: {}.", shorten(what, MAX_LINE_CHARS)),
+            Self::Fallback { advice, .. } => advice.line(),
             Self::Run { purpose, command, is_denied: false, .. } => format!("{purpose}; run: {command}"),
             Self::Run { purpose, command, needs: (action, subject), .. } => {
                 let grant = Grant::needed_for(*action, subject);
@@ -78,35 +88,10 @@ impl Advice {
     }
 }
 
-fn edit_lines(fix: &Fix) -> Vec<String> {
-    let mut all = vec![match &fix.objection {
-        None => "This edit passes, and check --fix applies it:".to_owned(),
-        Some(Objection::Guess(renames)) => {
-            let flags: Vec<_> =
-                renames.iter().map(|one| format!("--rename {}", shell_word(&one.to_string()))).collect();
-            format!(
-                "This edit passes, but the rename is a guess. If it is right, check --fix {} applies it:",
-                flags.join(" ")
-            )
-        }
-        Some(other) => format!(
-            "This edit passes, but check --fix does not apply it, because {}:",
-            shorten(&other.to_string(), MAX_LINE_CHARS)
-        ),
-    }];
-    all.extend(fix.shown.lines().take(MAX_DIFF_LINES).map(|line| format!("  {}", shorten(line, MAX_LINE_CHARS))));
-    if fix.shown.lines().count() > MAX_DIFF_LINES {
-        all.push("  ...".to_owned());
-    }
-    if fix.shown != fix.diff {
-        all.push("Long lines are broken here; --output json has the exact diff.".to_owned());
-    }
-    all
-}
-
 /// Adds the caller's [`REGISTRY_FLAGS`] to each command, and marks those that the caller may not run.
 pub async fn for_caller<R: Registry>(registry: &R, flags: &[String], advice: &mut [Advice]) -> Result<(), R::Error> {
     for one in advice {
+        let one = if let Advice::Fallback { advice, .. } = one { &mut **advice } else { one };
         let Advice::Run { command, needs: (action, subject), is_denied, .. } = one else { continue };
         *command = command.clone().flags(flags);
         let verdict = visible(registry, calls::explain(action.name()).with("resource", &*subject)).await?;
@@ -125,20 +110,43 @@ pub struct Advised {
     pub ways_out: Vec<Advice>,
     /// Whether the search for edits has ended at its limit.
     pub is_cut_short: bool,
+    /// Whether the first way out is the policy LENIENT, which then fixes all findings.
+    pub is_fixed_by_lenient: bool,
+    /// The entry for `accept` in `registrar.toml` that lets exactly this change pass.
+    pub accept_entry: Option<String>,
+    /// The check that applies the best edit once it gets `--fix`.
+    pub check_command: Option<Command>,
+    /// Whether the user has asked for every detail and way out.
+    pub is_verbose: bool,
 }
 
 impl Advised {
-    /// Returns the best edit of the file that keeps the author's change.
+    /// Returns the best edit, unless the file is IDL or YAML.
     pub fn fix(&self) -> Option<&Fix> {
-        self.edits.iter().find(|one| one.is_of_file && one.objection != Some(Objection::TakesBack))
+        self.edits.first().filter(|fix| fix.is_of_file)
     }
 
     /// Returns a sentence on what the best edit does about a cause.
     pub fn remedy(&self, cause: &Cause) -> Option<String> {
         let cures = &self.edits.first()?.cures;
-        let (_, what) = cures.iter().find(|(site, _)| *site == cause.site)?;
-        let others = if cures.iter().any(|(_, other)| other != what) { ", together with the other edits" } else { "" };
-        Some(Advice::Accepted(format!("{what}{others}")).line())
+        let (_, instruction) = cures.iter().find(|(site, _)| *site == cause.site)?;
+        let has_others = cures.iter().any(|(_, other)| other != instruction);
+        let others = if has_others { ", together with the other edits" } else { "" };
+        Some(format!("To fix this, {}{others}.", shorten(instruction, MAX_LINE_CHARS)))
+    }
+
+    /// Returns a text that is equal for all causes that follow from one mistake. It begins the sentence that lists them.
+    pub fn common_cause(&self, cause: &Cause) -> Option<String> {
+        if self.is_fixed_by_lenient && cause.difference.is_some() {
+            return Some("The same applies to".to_owned());
+        }
+        let is_renumbered = self.edits.first()?.renumbered.contains(&cause.site);
+        is_renumbered.then(|| format!("The numbers in {} have changed, which also affects", cause.site.owner))
+    }
+
+    /// Returns the sentence that offers entries for `accept`.
+    pub fn acceptance_line(entries: &[String]) -> String {
+        format!("If this is intended, add to `accept` in registrar.toml, with your reason: {}", entries.join(", "))
     }
 
     /// Keeps the edits that the registry accepts, by its content rules too. `dry_run` is the call that validates the schema as it is.
@@ -155,31 +163,105 @@ impl Advised {
         Ok(())
     }
 
-    /// The ways out matter only if no harmless edit passes.
-    fn steps(&self) -> Vec<String> {
-        if self.edits.first().is_some_and(|fix| fix.objection.is_none()) {
+    fn has_harmless_edit(&self) -> bool {
+        self.edits.first().is_some_and(|fix| fix.objection.is_none())
+    }
+
+    fn safe_ways_out(&self) -> impl Iterator<Item = String> {
+        self.ways_out.iter().filter(|advice| !matches!(advice, Advice::Fallback { .. })).map(Advice::line)
+    }
+
+    fn fallbacks(&self) -> impl Iterator<Item = String> {
+        self.ways_out.iter().filter(|advice| matches!(advice, Advice::Fallback { .. })).map(Advice::line)
+    }
+
+    fn other_edits(&self) -> impl Iterator<Item = String> {
+        self.edits.iter().skip(1).map(|fix| format!("Alternatively, {}", describe_with_effects(fix)))
+    }
+
+    /// Returns the safest advice.
+    pub fn lines(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        if self.is_fixed_by_lenient || !self.has_harmless_edit() {
+            lines.extend(self.safe_ways_out());
+        }
+        match self.edits.first() {
+            Some(fix) if lines.is_empty() || self.is_verbose || !fix.has_effects() => {
+                lines.push(self.describe(fix));
+                lines.extend(self.diff_lines(fix));
+            }
+            None if lines.is_empty() && !self.ways_out.is_empty() => lines.push(NO_EDIT.to_owned()),
+            _ => {}
+        }
+        lines
+    }
+
+    /// Returns the further ways out. Without `--verbose` that is at most one, for a user who has no better one.
+    pub fn further_lines(&self) -> Vec<String> {
+        if self.is_verbose {
+            return self.other_edits().chain(self.fallbacks()).collect();
+        }
+        let has_better_way = self.accept_entry.is_some() || self.edits.first().is_some_and(|fix| !fix.has_effects());
+        match self.ways_out.first() {
+            Some(Advice::Fallback { advice, ends_checks: false }) if !has_better_way => vec![advice.line()],
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns the lines on all but [`Advised::fix`], for the web UI.
+    pub fn alternatives(&self) -> Vec<String> {
+        let mut lines: Vec<_> = self.other_edits().collect();
+        if self.edits.is_empty() && !self.ways_out.is_empty() && !self.is_fixed_by_lenient {
+            lines.push(NO_EDIT.to_owned());
+        }
+        if !self.has_harmless_edit() {
+            lines.extend(self.ways_out.iter().map(Advice::line));
+        }
+        lines
+    }
+
+    fn describe(&self, fix: &Fix) -> String {
+        let (condition, renames) = match &fix.objection {
+            None => ("To fix this", &[][..]),
+            Some(Objection::Guess(renames)) => ("If this is a rename", &renames[..]),
+            Some(Objection::Effects(_)) => return format!("To keep this change, {}", describe_with_effects(fix)),
+        };
+        let summary = shorten(&fix.summary(), MAX_LINE_CHARS);
+        match &self.check_command {
+            Some(check) if fix.is_of_file => {
+                let mut command = check.clone().flags(["--fix"]);
+                for rename in renames {
+                    command = command.flag("--rename", &rename.to_string());
+                }
+                format!("{condition}, {summary}; run: {command}")
+            }
+            _ => format!("{condition}, {summary}."),
+        }
+    }
+
+    fn diff_lines(&self, fix: &Fix) -> Vec<String> {
+        if !fix.is_of_file {
             return Vec::new();
         }
-        self.ways_out.iter().map(Advice::line).collect()
-    }
-
-    /// Returns the advice for people.
-    pub fn lines(&self) -> Vec<String> {
-        self.fix().into_iter().flat_map(edit_lines).chain(self.alternatives()).collect()
-    }
-
-    /// Returns the lines on all but [`Advised::fix`].
-    pub fn alternatives(&self) -> Vec<String> {
-        let mut all: Vec<_> = self
-            .edits
-            .iter()
-            .skip(1)
-            .map(|other| Advice::Accepted(format!("in place of that, {}", other.summary())))
-            .collect();
-        if !self.ways_out.is_empty() && self.edits.iter().all(|one| one.objection == Some(Objection::TakesBack)) {
-            all.push(Advice::Note("No edit was found that keeps this change and passes.".to_owned()));
+        let limit = if self.is_verbose { MAX_VERBOSE_DIFF_LINES } else { MAX_DIFF_LINES };
+        // The findings above give the line numbers.
+        let diff: Vec<_> = fix.shown.lines().filter(|line| self.is_verbose || !line.starts_with("@@")).collect();
+        let mut lines: Vec<_> =
+            diff.iter().take(limit).map(|line| format!("  {}", shorten(line, MAX_LINE_CHARS))).collect();
+        if diff.len() > limit {
+            lines.push("  ... (check --output json has the whole diff)".to_owned());
         }
-        all.iter().map(Advice::line).chain(self.steps()).collect()
+        lines
+    }
+}
+
+fn describe_with_effects(fix: &Fix) -> String {
+    let summary = shorten(&fix.summary(), MAX_LINE_CHARS);
+    match &fix.objection {
+        Some(Objection::Effects(effects)) => {
+            format!("{summary}. However, {}.", shorten(&join_clauses(effects), MAX_LINE_CHARS))
+        }
+        _ => format!("{summary}."),
     }
 }
 
@@ -189,15 +271,16 @@ impl Serialize for Advised {
         if let Some(fix) = self.fix() {
             members.serialize_entry("fix", fix)?;
         }
-        let others: Vec<_> = self
-            .edits
-            .iter()
-            .filter(|one| one.is_of_file && self.fix().is_none_or(|fix| fix.schema != one.schema))
-            .collect();
+        let others: Vec<_> = self.edits.iter().skip(1).filter(|fix| fix.is_of_file).collect();
         if !others.is_empty() {
             members.serialize_entry("otherEdits", &others)?;
         }
-        let steps = self.steps();
+        let mut steps: Vec<_> = self.safe_ways_out().collect();
+        if let Some(entry) = &self.accept_entry {
+            members.serialize_entry("accept", entry)?;
+            steps.push(Self::acceptance_line(std::slice::from_ref(entry)));
+        }
+        steps.extend(self.fallbacks());
         if !steps.is_empty() {
             members.serialize_entry("steps", &steps)?;
         }

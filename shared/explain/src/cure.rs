@@ -10,8 +10,6 @@ pub(crate) enum Licence {
     Harmless,
     /// The change stays, at the cost of old values or of a wider type.
     Costly,
-    /// What cannot stay becomes as it was.
-    TakingBack,
 }
 
 /// What is done to a declaration.
@@ -20,8 +18,11 @@ pub(crate) enum Treatment {
     Edit(Edit),
     /// The type becomes a union with the type that it has in an earlier version.
     Widen,
-    /// It becomes what it is in an earlier version.
-    Restore,
+    /// A field or constant of Protobuf gets this number, and may move to the end of its type.
+    SetNumber {
+        number: i32,
+        is_moved_last: bool,
+    },
 }
 
 /// A treatment of one declaration.
@@ -41,7 +42,6 @@ impl Cure {
     /// An alias is never chosen here, since only a rename makes one.
     pub(crate) fn of(cause: &Cause, age: usize, licence: Licence) -> Option<Self> {
         let name = if cause.name.is_empty() { "the schema" } else { &cause.name };
-        let changes_type = matches!(cause.kind, "TYPE_MISMATCH" | "MISSING_UNION_BRANCH" | "TYPE_CHANGED");
         let (treatment, effect) = match (&cause.edit, licence) {
             _ if cause.site.reference.is_some() => return None,
             (Some(edit @ (Edit::Optional | Edit::Reserve(_))), _) if cause.doubt.is_none() => {
@@ -56,31 +56,30 @@ impl Cure {
                 (Treatment::Edit(edit.clone()), Some(format!("the removed symbols of {name} are read as {symbol}")))
             }
             (Some(edit @ Edit::Renumber(..)), Licence::Costly) => {
-                (Treatment::Edit(edit.clone()), Some(format!("{name} is empty in old messages")))
+                (Treatment::Edit(edit.clone()), Some(format!("{name} is then empty in old messages")))
             }
-            (None, Licence::Costly) if changes_type => {
+            (None, Licence::Costly) if cause.is_type_change() => {
                 (Treatment::Widen, Some(format!("consumers must then handle both types of {name}")))
             }
-            (_, Licence::TakingBack) => (Treatment::Restore, None),
             _ => return None,
         };
         Some(Self { site: cause.site.clone(), name: name.to_owned(), treatment, age, effect })
     }
 
-    /// Returns what the declaration becomes, as a noun phrase.
-    pub(crate) fn outcome(&self, schema_type: SchemaType) -> String {
+    /// Returns what the user is to do, as an imperative clause.
+    pub(crate) fn instruction(&self, schema_type: SchemaType) -> String {
         let name = &self.name;
         match &self.treatment {
             Treatment::Edit(Edit::Optional) if schema_type == SchemaType::Avro => {
-                format!("{name} as nullable, with the default null")
+                format!("make {name} nullable with the default null")
             }
-            Treatment::Edit(Edit::Optional) => format!("{name} as optional"),
-            Treatment::Edit(Edit::Alias(old)) => format!("{name} with the alias {old}"),
-            Treatment::Edit(Edit::EnumDefault(symbol)) => format!("{name} with the default {symbol}"),
-            Treatment::Edit(Edit::Reserve(number)) => format!("the number {number} reserved"),
-            Treatment::Edit(Edit::Renumber(old, _)) => format!("{name} with a new number, and {old} reserved"),
-            Treatment::Widen => format!("{name} as a union of its new and its old type"),
-            Treatment::Restore => format!("the change of {name} taken back"),
+            Treatment::Edit(Edit::Optional) => format!("make {name} optional"),
+            Treatment::Edit(Edit::Alias(old)) => format!("give {name} the alias {old}"),
+            Treatment::Edit(Edit::EnumDefault(symbol)) => format!("give {name} the default {symbol}"),
+            Treatment::Edit(Edit::Reserve(number)) => format!("reserve the number {number}"),
+            Treatment::Edit(Edit::Renumber(old, _)) => format!("give {name} a new number and reserve {old}"),
+            Treatment::Widen => format!("make {name} a union of its new and its old type"),
+            Treatment::SetNumber { .. } => format!("restore the old numbers in {}", self.site.owner),
         }
     }
 }

@@ -191,12 +191,6 @@ impl<'a> Declarations<'a> {
         self.fields.get(&(owner, name.into())).copied()
     }
 
-    /// Returns the name of the oneof that has a field.
-    pub(crate) fn oneof_of(&self, field: usize) -> Option<&'a str> {
-        let block = self.parents[field]?;
-        (self.before(block, 2) == "oneof").then(|| self.before(block, 1))
-    }
-
     /// Returns the keyword `package` of a Protobuf file.
     pub fn package(&self) -> Option<usize> {
         self.tokens.iter().position(|token| token.depth == 0 && token.text == "package")

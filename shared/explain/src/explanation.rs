@@ -1,5 +1,6 @@
 //! A cause with a message that shows it.
 
+use crate::example_text::Focus;
 use registrar_codecs::{Codec, Counterexample, hex};
 use registrar_formats::review::{Cause, Direction, PairAnalysis};
 use registrar_formats::{Budget, Difference, NamedText, Policy, Schema, SchemaType, Strictness, parse};
@@ -30,6 +31,11 @@ impl Version {
     /// The codec is made when an example needs it.
     pub fn new(schema: Schema, references: Vec<NamedText>) -> Self {
         Self { schema, references, codec: OnceLock::new() }
+    }
+
+    /// Returns the schema and its references, as the analyses of `formats` take them.
+    pub fn parts(&self) -> (&Schema, &[NamedText]) {
+        (&self.schema, &self.references)
     }
 
     /// A schema beyond the limits of the codecs gets no example.
@@ -114,20 +120,46 @@ impl Serialize for Explanation {
 impl Explanation {
     /// Returns the cause and the example in sentences.
     pub fn lines(&self) -> Vec<String> {
+        [self.sentence()].into_iter().chain(self.reference_line()).chain(self.example_lines()).collect()
+    }
+
+    /// Returns the cause in one sentence.
+    pub fn sentence(&self) -> String {
+        shorten(&self.cause.sentence, MAX_LINE_CHARS)
+    }
+
+    /// Names the reference that has the change, if one has.
+    pub fn reference_line(&self) -> Option<String> {
+        let name = self.cause.site.reference.as_ref()?;
+        Some(format!("The change is in the reference {}.", shorten(name, MAX_LINE_CHARS)))
+    }
+
+    /// Returns what one version writes and what the other makes of it, cut around the field.
+    pub fn example_lines(&self) -> Vec<String> {
+        let Some(Example { message, message_type, reading, .. }) = &self.example else {
+            return vec!["No message that shows this was found, although there may be one.".to_owned()];
+        };
         let (reader, writer) = self.direction.arrange("new", "old");
-        let mut all = vec![self.cause.sentence.clone()];
-        all.extend(self.cause.site.reference.as_ref().map(|name| format!("The change is in the reference {name}.")));
-        if let Some(Example { message, message_type, reading, .. }) = &self.example {
-            let name = message_type.as_ref().map(|name| format!("{name} ")).unwrap_or_default();
-            all.push(format!("The {writer} version writes {name}{message}"));
-            all.push(match reading {
-                Reading::ReadAs(value) => format!("The {reader} version reads it as {value}"),
-                Reading::Error(error) => format!("The {reader} version fails: {error}"),
-            });
-        } else {
-            all.push("No message that shows this was found, although there may be one.".to_owned());
-        }
-        all.iter().map(|line| shorten(line, MAX_LINE_CHARS)).collect()
+        let name = message_type.as_ref().map(|name| format!("{name} ")).unwrap_or_default();
+        let focus = Focus::of(&self.cause);
+        let lines = match reading {
+            Reading::ReadAs(value) => [
+                format!("The {writer} version writes {name}{}", focus.print(message, Some(value))),
+                format!("The {reader} version reads it as {}", focus.print(value, Some(message))),
+            ],
+            Reading::Error(error) => {
+                let lack = focus.missing_field(message, error).map(|field| format!(", without {field}"));
+                [
+                    format!(
+                        "The {writer} version writes {name}{}{}",
+                        focus.print(message, None),
+                        lack.unwrap_or_default()
+                    ),
+                    format!("The {reader} version fails: {error}"),
+                ]
+            }
+        };
+        lines.iter().map(|line| shorten(line, MAX_LINE_CHARS)).collect()
     }
 }
 

@@ -8,7 +8,11 @@ use registrar_formats::review::Site;
 use registrar_text::{LineEdit, rewritten};
 use serde::Serialize;
 use similar::{ChangeTag, TextDiff};
+use std::collections::HashSet;
 use std::fmt;
+
+/// How many edits or effects a sentence names.
+const MAX_CLAUSES: usize = 3;
 
 /// An edited text.
 #[derive(Clone, Debug)]
@@ -25,8 +29,10 @@ pub struct Fix {
     pub renames: Vec<Rename>,
     /// Whether the text is that of the user's file, and not a translation of IDL or YAML.
     pub is_of_file: bool,
-    /// Each edited declaration, and what becomes of it.
+    /// Each edited declaration, with the instruction for it.
     pub(crate) cures: Vec<(Site, String)>,
+    /// The Protobuf fields and constants whose numbers it corrects.
+    pub(crate) renumbered: HashSet<Site>,
 }
 
 /// Why an edit is only offered.
@@ -36,8 +42,6 @@ pub enum Objection {
     Guess(Vec<Rename>),
     /// Old values are lost or read differently, or consumers get other types.
     Effects(Vec<String>),
-    /// It takes back the change, or a part of it.
-    TakesBack,
 }
 
 impl fmt::Display for Objection {
@@ -48,7 +52,6 @@ impl fmt::Display for Objection {
                 write!(f, "a rename is a guess until you give {}", flags.join(" "))
             }
             Self::Effects(effects) => f.write_str(&effects.join(", and ")),
-            Self::TakesBack => f.write_str("the edit that passes takes the change back"),
         }
     }
 }
@@ -90,7 +93,23 @@ impl Fix {
         rewritten(file, &edits.collect::<Vec<_>>())
     }
 
+    /// Returns what the user is to do, as an imperative clause.
     pub(crate) fn summary(&self) -> String {
-        self.cures.iter().map(|(_, what)| what.as_str()).collect::<Vec<_>>().join(", and ")
+        let mut seen = HashSet::new();
+        let mut instructions: Vec<_> = self.cures.iter().map(|(_, instruction)| instruction.clone()).collect();
+        instructions.retain(|instruction| seen.insert(instruction.clone()));
+        join_clauses(&instructions)
+    }
+
+    /// Whether old values or their types change even if each guess is right.
+    pub(crate) fn has_effects(&self) -> bool {
+        matches!(self.objection, Some(Objection::Effects(_)))
+    }
+}
+
+pub(crate) fn join_clauses(clauses: &[String]) -> String {
+    match clauses {
+        [first, rest @ ..] if clauses.len() > MAX_CLAUSES => format!("{first} (and {} more)", rest.len()),
+        _ => clauses.join(", and "),
     }
 }

@@ -8,6 +8,7 @@ pub mod affected;
 mod cure;
 mod declarations;
 mod edits;
+mod example_text;
 mod explanation;
 mod fix;
 pub mod hazards;

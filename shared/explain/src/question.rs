@@ -5,7 +5,7 @@ use crate::explanation::Version;
 use crate::rename::Rename;
 use crate::trial::Trial;
 use registrar_access::Action;
-use registrar_formats::{Policy, ProtobufRules, SchemaType};
+use registrar_formats::{Policy, ProtobufRules};
 use registrar_model::Level;
 use registrar_text::Command;
 
@@ -63,13 +63,13 @@ impl Question<'_> {
     /// Returns the edits that pass, and for a refused schema also the ways out.
     pub fn advice(&self) -> Advised {
         let mut trial = Trial::new(self);
-        let ways_out = if trial.passes(self.level, self.policy) { Vec::new() } else { self.ways_out(&mut trial) };
-        Advised { edits: trial.edits(), ways_out, is_cut_short: trial.is_cut_short }
+        let advice = if trial.passes(self.level, self.policy) { Advised::default() } else { self.ways_out(&mut trial) };
+        Advised { edits: trial.edits(), is_cut_short: trial.is_cut_short, ..advice }
     }
 
     /// The same for a schema that is refused for a change in an import, which no edit of its own text cures.
     pub fn advice_without_edits(&self) -> Advised {
-        Advised { ways_out: self.ways_out(&mut Trial::new(self)), ..Advised::default() }
+        self.ways_out(&mut Trial::new(self))
     }
 
     /// Returns the strictest other level under which the change passes.
@@ -86,34 +86,46 @@ impl Question<'_> {
             .unwrap_or(Level::None)
     }
 
-    fn ways_out(&self, trial: &mut Trial<'_>) -> Vec<Advice> {
-        let mut all = Vec::new();
-        if self.new.schema.schema_type() == SchemaType::Json && trial.passes(self.level, Policy::Lenient) {
-            let purpose = "It would be accepted under the policy LENIENT".to_owned();
-            all.push(self.situation.policy.change(
-                purpose,
+    /// Returns the ways out, the safest first.
+    fn ways_out(&self, trial: &mut Trial<'_>) -> Advised {
+        let mut ways_out = Vec::new();
+        let is_fixed_by_lenient = trial.is_fixed_by_lenient();
+        if is_fixed_by_lenient {
+            ways_out.push(self.situation.policy.change(
+                "If producers write only declared properties, use the policy LENIENT".to_owned(),
                 ("policy", "LENIENT"),
                 ["--set", "compatibilityPolicy=LENIENT"],
                 "--lenient",
             ));
         }
         let level = self.other_level(trial);
-        let name = level.name();
-        let caveat = if level == Level::None { ", which checks nothing" } else { "" };
-        let purpose = format!("It would be accepted at the level {name}{caveat}");
-        all.push(self.situation.level.change(purpose, ("level", name), ["--level", name], &format!("--level {name}")));
-        if level == Level::None
-            && let Situation { subject: Some(subject), file, flags, .. } = self.situation
-        {
+        let ends_checks = level == Level::None;
+        if ends_checks && let Situation { subject: Some(subject), file, flags, .. } = self.situation {
             let command = Command::new("register", &["NEW-SUBJECT", file]).flags(flags);
-            all.push(Advice::run(
-                "A new topic can have it under a new subject",
-                command,
-                Action::RegisterSchema,
-                subject,
-            ));
+            let advice =
+                Advice::run("A new topic can use this schema as it is", command, Action::RegisterSchema, subject);
+            ways_out.push(Advice::Fallback { advice: Box::new(advice), ends_checks: false });
         }
-        all
+        // A project lets one break pass with `accept`. NONE would end the checks of all its subjects.
+        if !(ends_checks && matches!(self.situation.level, SettingPlace::Project(..))) {
+            ways_out.push(Advice::Fallback { advice: Box::new(self.change_level(level)), ends_checks });
+        }
+        Advised { ways_out, is_fixed_by_lenient, ..Advised::default() }
+    }
+
+    fn change_level(&self, level: Level) -> Advice {
+        let name = level.name();
+        let caveat = if level == Level::None {
+            "checks nothing"
+        } else if self.level.checks_backward() && !level.checks_backward() {
+            "lets new consumers fail on old records"
+        } else if self.level.checks_forward() && !level.checks_forward() {
+            "lets old consumers fail on new records"
+        } else {
+            "checks only against the latest version"
+        };
+        let purpose = format!("It would be accepted at the level {name}, which {caveat}");
+        self.situation.level.change(purpose, ("level", name), ["--level", name], &format!("--level {name}"))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Edits, orders of upgrades and guesses, each as rows for one checking function.
 
 use crate::missing::mistakes::other_language;
-use crate::{Advised, Explainer, Objection, Question, Rename, Safety, SettingPlace, Situation, UpgradeOrder, Version};
+use crate::{Advised, Explainer, Question, Rename, Safety, SettingPlace, Situation, UpgradeOrder, Version};
 use registrar_formats::review::Direction;
 use registrar_formats::{Policy, ProtobufRules, SchemaType, Strictness, compatibility_with, parse};
 use registrar_model::Level;
@@ -73,7 +73,7 @@ fn no_applied_edit_changes_an_old_value() {
     check_fix(A_INT, B_INT, &[], None);
     check_fix(A_INT, A_TEXT, &[], None);
     check_fix(A_INT, "R[{'name':'b','type':'float'}]", &[("a", "b")], None);
-    check_fix("M{ optional int32 a = 1; }", "M{ required int32 a = 2; }", &[], None);
+    check_fix("M{ optional int32 a = 1; }", "M{ reserved 1; required int32 a = 2; }", &[], None);
     check_fix("M{ optional int32 a = 1; }", "M{ optional string a = 1; }", &[], None);
 }
 
@@ -105,12 +105,68 @@ fn only_a_named_rename_makes_an_alias() {
 fn an_edit_is_offered_only_at_the_levels_that_it_passes() {
     for new in [A_TEXT, B_INT] {
         assert!(advice(&[A_INT], new, Level::Backward, &[]).fix().is_some());
-        let objections: Vec<_> =
-            advice(&[A_INT], new, Level::Full, &[]).edits.into_iter().map(|fix| fix.objection).collect();
-        assert_eq!(objections, [Some(Objection::TakesBack)]);
+        assert!(advice(&[A_INT], new, Level::Full, &[]).edits.is_empty());
     }
     let hopeless = advice(&["R[]", A_TEXT], A_INT, Level::FullTransitive, &[]);
     assert!(hopeless.fix().is_none() && hopeless.lines().iter().any(|line| line.starts_with("No edit was found")));
+}
+
+#[test]
+fn undoing_a_change_is_no_advice() {
+    for old in ["R[{'name':'a','type':'long'}]", "R[{'name':'a','type':['null','int']}]"] {
+        assert!(advice(&[old], A_INT, Level::Backward, &[]).edits.is_empty(), "{old}");
+    }
+}
+
+#[test]
+fn fields_that_were_numbered_anew_get_their_old_numbers() {
+    const FIELDS: [&str; 4] = ["string a", "int64 b", "int64 c", "double d"];
+    let message = |fields: &[&str]| {
+        let statements: Vec<_> =
+            fields.iter().zip(1..).map(|(field, number)| format!("optional {field} = {number};")).collect();
+        format!("M{{ {} }}", statements.join(" "))
+    };
+    for position in 0..FIELDS.len() {
+        let mut added = FIELDS.to_vec();
+        added.insert(position, "bool e");
+        let mut removed = FIELDS.to_vec();
+        removed.remove(position);
+        let mut swapped = FIELDS.to_vec();
+        swapped.swap(position, (position + 1) % FIELDS.len());
+        for fields in [added, removed, swapped] {
+            let advice = advice(&[&message(&FIELDS)], &message(&fields), Level::Full, &[]);
+            let fix = advice.fix().unwrap();
+            assert_eq!(fix.objection, None, "{fields:?}");
+            for (field, number) in FIELDS.iter().chain(&["bool e"]).zip(1..) {
+                assert_eq!(
+                    fix.schema.contains(&format!("{field} = {number};")),
+                    fields.contains(field),
+                    "{}",
+                    fix.schema
+                );
+            }
+        }
+    }
+    check_fix("M{ enum E { A = 0; } }", "M{ enum E { Z = 0; A = 1; } }", &[], Some("M{ enum E { A = 0; Z = 1; } }"));
+}
+
+#[test]
+fn lenient_is_offered_only_if_no_declared_property_breaks() {
+    let open = "{'type':'object','properties':{'a':{'type':'string'}}}";
+    let extended = open.replace("'a'", "'b':{'type':'string'},'a'");
+    let closed = |schema: &str| schema.replacen('{', "{'additionalProperties':false,", 1);
+    let composed = |schema: &str| format!("{{'allOf':[{},{schema}]}}", open.replace("'a'", "'z'"));
+    for (old, new, is_offered) in [
+        (open.to_owned(), extended.clone(), true),
+        (composed(open), composed(&extended), true),
+        (closed(&extended), closed(open), false),
+        (extended.clone(), closed(open), false),
+        (composed(open), composed(&open.replace("string", "integer")), false),
+    ] {
+        let advice = advice(&[&old], &new, Level::Backward, &[]);
+        assert_eq!(advice.lines()[0].contains("LENIENT"), is_offered, "{old} to {new}");
+        assert_eq!(serde_json::to_string(&advice).unwrap().contains("LENIENT"), is_offered);
+    }
 }
 
 #[test]

@@ -6,7 +6,7 @@ use crate::explanation::Version;
 use crate::fix::{Fix, Objection, diffs};
 use crate::question::Question;
 use crate::rename::Rename;
-use registrar_formats::review::{Cause, Direction, causes, links, outline};
+use registrar_formats::review::{Cause, Direction, causes, links, losses, outline};
 use registrar_formats::{Budget, Difference, Policy, Schema, SchemaType, compatibility_within};
 use registrar_model::Level;
 use std::collections::{BTreeSet, HashSet};
@@ -82,6 +82,19 @@ impl<'a> Trial<'a> {
             [Direction::Backward, Direction::Forward].into_iter().all(|direction| {
                 self.differences((&new.schema, old), direction, level, policy).is_some_and(|found| found.is_empty())
             })
+        })
+    }
+
+    /// Whether the policy LENIENT accepts the schema, and hides no break of a declared property by that.
+    pub(crate) fn is_fixed_by_lenient(&mut self) -> bool {
+        let Question { new, earlier, level, .. } = *self.question;
+        if new.schema.schema_type() != SchemaType::Json || !self.passes(level, Policy::Lenient) {
+            return false;
+        }
+        earlier.iter().all(|old| {
+            let old = [(&old.schema, old.references.as_slice())];
+            let lost = losses((&new.schema, &new.references), &old, level, Policy::Lenient, &mut self.budget);
+            lost.found.is_empty() && lost.exceeded.is_none()
         })
     }
 
@@ -195,6 +208,27 @@ impl<'a> Trial<'a> {
         Some(Draft { renames: used, ..self.edited(original, cures)? })
     }
 
+    /// This comes before other edits, because a field that has taken another's number looks like a change of type.
+    fn restore_numbers(&mut self, original: &Draft) -> Option<Draft> {
+        let earlier = self.question.earlier.iter().map(|old| outline(&old.schema).ok()).collect::<Option<Vec<_>>>()?;
+        let cures = edits::plan_old_numbers(&outline(&original.schema).ok()?, &earlier);
+        let count = cures.len();
+        // With only some of these edits, two fields would share a number.
+        self.edited(original, cures).filter(|draft| draft.cures.len() == count)
+    }
+
+    /// Undoing a change is no advice. A union with the old type does that if the new type is only a part of the old one.
+    fn undoes_change(&mut self, draft: &Draft) -> bool {
+        let Some(latest) = self.question.earlier.first() else { return false };
+        if draft.schema.text() == latest.schema.text() {
+            return true;
+        }
+        draft.cures.iter().all(|cure| cure.treatment == Treatment::Widen)
+            && self
+                .differences((&draft.schema, latest), Direction::Forward, Level::Forward, Policy::Strict)
+                .is_some_and(|differences| differences.is_empty())
+    }
+
     /// Returns an edited draft that passes.
     fn cured(&mut self, mut draft: Draft, licence: Licence) -> Option<Draft> {
         for _ in 0..MAX_ROUNDS {
@@ -225,13 +259,17 @@ impl<'a> Trial<'a> {
     /// Returns the edits that pass, the most harmless first.
     pub(crate) fn edits(&mut self) -> Vec<Fix> {
         let Some(original) = self.original() else { return Vec::new() };
-        let Some(start) = self.renamed(&original, self.question.renames) else { return Vec::new() };
+        let start = if original.schema.schema_type() == SchemaType::Protobuf {
+            self.restore_numbers(&original)
+        } else {
+            self.renamed(&original, self.question.renames)
+        };
+        let Some(start) = start else { return Vec::new() };
         let mut drafts = Vec::from_iter(self.cured(start.clone(), Licence::Harmless));
         if drafts.is_empty() {
             drafts.extend(self.with_guesses(&original, &start));
             if !start.passes() {
-                let costly = self.cured(start.clone(), Licence::Costly);
-                drafts.extend(costly.or_else(|| self.cured(start, Licence::TakingBack)));
+                drafts.extend(self.cured(start, Licence::Costly).filter(|draft| !self.undoes_change(draft)));
             }
         }
         drafts.into_iter().map(|draft| self.fix(draft, &original)).collect()
@@ -239,9 +277,7 @@ impl<'a> Trial<'a> {
 
     fn fix(&self, draft: Draft, original: &Draft) -> Fix {
         let effects = draft.effects(original);
-        let objection = if draft.cures.iter().any(|cure| cure.treatment == Treatment::Restore) {
-            Some(Objection::TakesBack)
-        } else if !effects.is_empty() {
+        let objection = if !effects.is_empty() {
             Some(Objection::Effects(effects))
         } else if draft.renames.iter().any(|one| !self.question.renames.contains(one)) {
             Some(Objection::Guess(draft.renames.clone()))
@@ -250,12 +286,10 @@ impl<'a> Trial<'a> {
         };
         let schema_type = draft.schema.schema_type();
         let (diff, shown) = diffs(schema_type, &original.text, &draft.text);
-        let restored: HashSet<_> =
-            draft.cures.iter().filter(|cure| cure.treatment == Treatment::Restore).map(|cure| &cure.site).collect();
-        let lasting =
-            draft.cures.iter().filter(|cure| cure.treatment == Treatment::Restore || !restored.contains(&cure.site));
-        let cures = lasting.map(|cure| (cure.site.clone(), cure.outcome(schema_type))).collect();
+        let cures = draft.cures.iter().map(|cure| (cure.site.clone(), cure.instruction(schema_type))).collect();
+        let renumbered = draft.cures.iter().filter(|cure| matches!(cure.treatment, Treatment::SetNumber { .. }));
+        let renumbered = renumbered.map(|cure| cure.site.clone()).collect();
         let is_of_file = self.question.is_as_written;
-        Fix { schema: draft.text, diff, shown, objection, renames: draft.renames, is_of_file, cures }
+        Fix { schema: draft.text, diff, shown, objection, renames: draft.renames, is_of_file, cures, renumbered }
     }
 }

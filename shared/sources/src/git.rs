@@ -37,6 +37,12 @@ pub(crate) struct Commit {
     pub(crate) written: Blobs,
 }
 
+impl Commit {
+    pub(crate) fn files_with(&self, wanted: Edit) -> impl Iterator<Item = &PathBuf> {
+        self.files.iter().filter(move |(edit, _)| *edit == wanted).map(|(_, file)| file)
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Edit {
     Added,

@@ -5,7 +5,7 @@ use crate::text::LinkedSchema;
 use crate::versions::FileVersion;
 use registrar_client::Reporter;
 use registrar_explain::{Advised, SettingPlace};
-use registrar_formats::review::{Lint, LintRule};
+use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
 use registrar_model::{Level, Policy, SchemaType, Sha256Hash};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -82,10 +82,10 @@ impl TryFrom<String> for RuleName {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        if LintRule::VARIANTS.contains(&text.as_str()) {
+        if text == DATA_LOSS_RULE || LintRule::VARIANTS.contains(&text.as_str()) {
             return Ok(Self(text));
         }
-        Err(format!("{text} is not a lint rule; the rules are {}", LintRule::VARIANTS.join(", ")))
+        Err(format!("{text} is not a lint rule; the rules are {DATA_LOSS_RULE}, {}", LintRule::VARIANTS.join(", ")))
     }
 }
 
@@ -185,11 +185,6 @@ impl Settings {
         };
         reporter.warn(&format!("{} is incompatible, which is accepted: {reason}", report.source));
         SchemaReport { verdict: Verdict::Accepted, findings: Vec::new(), advice: Advised::default(), ..report }
-    }
-
-    /// Returns whether `lint` leaves a finding out.
-    pub fn exempts(&self, lint: &Lint) -> bool {
-        self.exempts_finding(lint.rule.into(), &lint.path)
     }
 
     /// Returns whether `lint` leaves out what a rule finds at a path.

@@ -61,21 +61,4 @@ impl File<'_> {
         let lacking = old.branches(old.type_at(site)?).into_iter().filter(|&at| !names.contains(&old.branch_name(at)));
         self.with_branches(own, &lacking.map(|at| old.value(at)).collect::<Vec<_>>())
     }
-
-    pub(super) fn restored_avro(&self, site: &Site, old: &File<'_>) -> Option<Vec<Splice>> {
-        if site.owner.is_empty() {
-            return Some(vec![self.replaced(0, old.text)]);
-        }
-        let before = old.object_at(site)?;
-        let Some(own) = self.object_at(site) else {
-            let fields = self.parts.member(*self.parts.types.get(&site.owner)?, "fields")?;
-            return Some(vec![self.appended(fields, old.value(before))]);
-        };
-        if site.member.is_some() {
-            return Some(vec![self.replaced(own, old.value(before))]);
-        }
-        let restored =
-            |key| Some(vec![self.replaced(self.parts.member(own, key)?, old.value(old.parts.member(before, key)?))]);
-        restored("symbols").or_else(|| restored("size"))
-    }
 }

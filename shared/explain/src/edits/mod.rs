@@ -4,6 +4,9 @@ mod avro;
 mod file;
 mod json;
 mod protobuf;
+mod renumbering;
+
+pub(crate) use renumbering::plan_old_numbers;
 
 use crate::cure::{Cure, Treatment};
 use crate::explanation::Version;
@@ -59,13 +62,11 @@ fn splices_of(
     match (schema_type, &cure.treatment) {
         (SchemaType::Avro, Treatment::Edit(edit)) => file.avro(site, edit),
         (SchemaType::Avro, Treatment::Widen) => file.widened_avro(site, old),
-        (SchemaType::Avro, Treatment::Restore) => file.restored_avro(site, old),
         (SchemaType::Json, Treatment::Edit(_)) => file.not_required(&site.owner),
         (SchemaType::Json, Treatment::Widen) => file.widened_json(&site.owner, old),
-        (SchemaType::Json, Treatment::Restore) => file.restored_json(&site.owner, old),
         (SchemaType::Protobuf, Treatment::Edit(edit)) => file.protobuf(site, edit, renumbered),
         (SchemaType::Protobuf, Treatment::Widen) => None,
-        (SchemaType::Protobuf, Treatment::Restore) => file.restored_protobuf(site, old),
+        (_, Treatment::SetNumber { number, is_moved_last }) => file.set_number(site, *number, *is_moved_last),
     }
 }
 

@@ -62,33 +62,23 @@ impl File<'_> {
         Some(self.bytes(first).start..self.bytes(last).end)
     }
 
-    fn declared(&self, site: &Site) -> Option<usize> {
-        if site.owner.is_empty() {
-            return self.parts.package();
-        }
+    /// Gives a field or constant another number. With `is_moved_last`, its statement also goes to the end of its type.
+    pub(super) fn set_number(&self, site: &Site, number: i32, is_moved_last: bool) -> Option<Vec<Splice>> {
         let owner = *self.parts.types.get(&site.owner)?;
-        site.member.as_ref().map_or(Some(owner), |name| self.parts.field(owner, name))
-    }
-
-    pub(super) fn restored_protobuf(&self, site: &Site, old: &File<'_>) -> Option<Vec<Splice>> {
-        let Some(before) = old.declared(site) else {
-            return Some(vec![(self.statement(self.declared(site)?)?, String::new())]);
-        };
-        let text = &old.text[old.statement(before)?];
-        if let Some(own) = self.declared(site) {
-            return Some(vec![(self.statement(own)?, text.to_owned())]);
+        let field = self.parts.field(owner, site.member.as_ref()?)?;
+        if self.is_for_extensions(owner, number) {
+            return None;
         }
-        let around = if site.member.is_some() {
-            Some(&*site.owner)
-        } else {
-            site.owner.rsplit_once('.').map(|(outer, _)| outer)
-        };
-        let Some(around) = around else { return Some(vec![(self.text.len()..self.text.len(), format!("\n{text}\n"))]) };
-        let mut owner = *self.parts.types.get(around)?;
-        if let Some(oneof) = old.parts.oneof_of(before) {
-            owner = self.parts.field(owner, oneof)? + 1;
+        let digits = self.bytes(field + 2);
+        if !is_moved_last {
+            return Some(vec![(digits, number.to_string())]);
         }
-        Some(vec![self.with_statement(owner, text)])
+        let statement = self.statement(field)?;
+        let head = &self.text[statement.start..digits.start];
+        let tail = &self.text[digits.end..statement.end];
+        let next_text = self.text.len() - self.text[statement.end..].trim_start().len();
+        let removal = (statement.start..next_text, String::new());
+        Some(vec![removal, self.with_statement(owner, &format!("{head}{number}{tail}"))])
     }
 
     fn reserved(&self, owner: usize, what: &str) -> Splice {

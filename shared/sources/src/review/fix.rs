@@ -57,7 +57,9 @@ impl SchemaReport {
         let Some(fix) = self.advice.edits.first() else {
             return match self.verdict {
                 _ if self.advice.is_cut_short => Err(FixError::TooLarge),
-                _ if self.findings.is_empty() && self.warnings.is_empty() => Ok(None),
+                _ if self.findings.is_empty() && self.warnings.iter().all(|warning| warning.hazard.is_some()) => {
+                    Ok(None)
+                }
                 Verdict::Compatible | Verdict::Incompatible => Err(FixError::NoEdit),
                 other => Err(FixError::NotCompared(other)),
             };

@@ -1,6 +1,13 @@
-//! New schemas with their earlier versions.
+//! Gives each new schema its earlier versions.
+//!
+//! A [`Comparison`] starts with the new schemas, and takes earlier sets of schemas from the newest to the oldest. The first set
+//! is the *base*: only there are files paired by similarity, and removed or unreadable files reported.
+//!
+//! For example, `check v3 --against v1 v2` adds `v2` as the base and then `v1`. At a transitive level, both decide the verdict.
+//! Otherwise `v1` is kept only to warn of drift. With `--git`, the revision is the base, and `past` adds older commits.
 
-use super::pairing::{FormerKeys, pair};
+use super::pairing::{FormerKeys, Pairs, pair};
+use super::repair::remove_invalid_versions;
 use super::{Finding, SchemaReport, Verdict};
 use crate::search::{Entry, Key, SchemaSet};
 use crate::settings::Settings;
@@ -13,12 +20,18 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 pub struct History {
     /// The schema.
     pub new: LinkedSchema,
-    /// The oldest first.
+    /// The versions that decide the verdict, the oldest first.
     pub earlier: VecDeque<LinkedSchema>,
+    /// The versions before those, the oldest first. They are searched only for drift.
+    pub older: VecDeque<LinkedSchema>,
     /// Whether the revision that it is compared with has it already.
     pub is_unchanged: bool,
     /// What `registrar.toml` says about it.
     pub settings: Settings,
+    /// What `registrar.toml` said about its latest version, if that may differ.
+    pub earlier_settings: Option<Settings>,
+    /// The subjects that `registrar.toml` or its folder gives it.
+    pub subjects: Vec<String>,
 }
 
 /// What the earlier versions are read for.
@@ -31,7 +44,7 @@ pub enum Purpose {
 }
 
 impl Purpose {
-    pub(super) fn takes_all(self, history: &History) -> bool {
+    pub(super) fn needs_all_versions(self, history: &History) -> bool {
         match self {
             Self::Check(level) => level.or(history.settings.level).is_some_and(Level::is_transitive),
             Self::Lint => true,
@@ -54,6 +67,8 @@ pub struct Histories {
     pub all: Vec<History>,
     /// The reports of the changed files that could not be read.
     pub unchecked: Vec<SchemaReport>,
+    /// The schemas of the base that have been edited, moved or deleted.
+    pub replaced: Vec<LinkedSchema>,
 }
 
 /// Pairs the new schemas with sets that the user names, the newest first.
@@ -69,7 +84,11 @@ pub fn against_sets(
         for set in [&mut comparison.new, &mut old] {
             set.entries.retain(|_, entry| !entry.is_beside);
         }
-        comparison.add(&old);
+        comparison.add_set(&old);
+    }
+    // A single earlier file that is invalid is a mistake of the command line.
+    if comparison.new.is_folder {
+        comparison.remove_invalid_versions();
     }
     Ok(comparison.finish())
 }
@@ -80,118 +99,164 @@ pub(super) struct Comparison {
     pub(super) histories: BTreeMap<Key, History>,
     pub(super) former: FormerKeys,
     pub(super) purpose: Purpose,
-    has_earlier: bool,
+    has_base: bool,
+    replaced: Vec<LinkedSchema>,
     unchecked: Vec<SchemaReport>,
-    pub(super) reporter: &'static dyn Reporter,
+    reporter: &'static dyn Reporter,
 }
 
 impl History {
     /// Returns the history of a schema without a configured level.
     pub fn new(new: LinkedSchema, earlier: Vec<LinkedSchema>) -> Self {
-        Self { new, earlier: earlier.into(), is_unchanged: false, settings: Settings::default() }
+        Self {
+            new,
+            earlier: earlier.into(),
+            older: VecDeque::new(),
+            is_unchanged: false,
+            settings: Settings::default(),
+            earlier_settings: None,
+            subjects: Vec::new(),
+        }
     }
 
-    pub(super) fn add(&mut self, old: &LinkedSchema) {
-        if !self.earlier.iter().any(|known| known.has_texts_of(old)) {
+    fn of_entry(entry: &Entry) -> Self {
+        let of_folder = entry.version.iter().map(|version| &version.subject);
+        let subjects = entry.subjects.iter().chain(of_folder).cloned().collect();
+        Self { settings: entry.settings.clone(), subjects, ..Self::new(entry.schema.clone(), Vec::new()) }
+    }
+
+    /// Adds a version that is older than all that it has.
+    fn add(&mut self, old: &LinkedSchema, decides_verdict: bool) {
+        if self.earlier.iter().chain(&self.older).any(|known| known.has_texts_of(old)) {
+            return;
+        }
+        if decides_verdict {
             self.earlier.push_front(old.clone());
+        } else if old.parsed().is_ok() {
+            self.older.push_front(old.clone());
+        }
+    }
+
+    /// In the layout of `apply`, a new or edited version follows the files before it and the latest version of the base.
+    fn add_folder_versions(&mut self, entry: &Entry, new: &SchemaSet, base: &SchemaSet, needs_all: bool) {
+        let Some(version) = &entry.version else { return };
+        let files = find_version_files(new, &version.subject);
+        let preceding: Vec<_> = files.range(..version.number).rev().map(|(_, key)| *key).collect();
+        let is_first_change = preceding.first().is_none_or(|key| base.entries.contains_key(*key));
+        if is_first_change && let Some((_, latest)) = find_version_files(base, &version.subject).pop_last() {
+            self.add(&base.entries[latest].schema, true);
+        }
+        for (age, key) in preceding.into_iter().enumerate() {
+            self.add(&new.entries[key].schema, needs_all || age == 0);
         }
     }
 }
 
-/// Returns the versions of the subject of `entry` that a set has, the newest first.
-fn versions_in<'a>(set: &'a SchemaSet, entry: &Entry) -> Vec<(u32, &'a Key, &'a Entry)> {
-    let subject = entry.version.as_ref().map(|version| &version.subject);
-    let of_subject = |(key, one): (&'a Key, &'a Entry)| {
-        one.version
-            .as_ref()
-            .filter(|version| Some(&version.subject) == subject)
-            .map(|version| (version.number, key, one))
-    };
-    let mut all: Vec<_> = set.entries.iter().filter_map(of_subject).collect();
-    all.sort_by_key(|(number, ..)| std::cmp::Reverse(*number));
-    all
+/// Returns the files in the folder of a subject, by their version numbers.
+fn find_version_files<'a>(set: &'a SchemaSet, subject: &str) -> BTreeMap<u32, &'a Key> {
+    let versions = set.entries.iter().filter_map(|(key, entry)| Some((entry.version.as_ref()?, key)));
+    versions.filter(|(version, _)| version.subject == subject).map(|(version, key)| (version.number, key)).collect()
 }
 
 impl Comparison {
     pub(super) fn new(new: SchemaSet, former: FormerKeys, purpose: Purpose, reporter: &'static dyn Reporter) -> Self {
-        let alone = |entry: &Entry| History {
-            settings: entry.settings.clone(),
-            ..History::new(entry.schema.clone(), Vec::new())
-        };
-        let histories = new.asked().map(|(key, entry)| (key.clone(), alone(entry))).collect();
-        Self { new, histories, former, purpose, has_earlier: false, unchecked: Vec::new(), reporter }
+        let histories = new.asked().map(|(key, entry)| (key.clone(), History::of_entry(entry))).collect();
+        Self { new, histories, former, purpose, has_base: false, replaced: Vec::new(), unchecked: Vec::new(), reporter }
     }
 
-    pub(super) fn add(&mut self, old: &SchemaSet) {
-        let is_nearest = !std::mem::replace(&mut self.has_earlier, true);
-        let pairs = pair(&self.new, old, &self.former, is_nearest);
+    /// Adds a set that is older than all that were added before.
+    pub(super) fn add_set(&mut self, old: &SchemaSet) {
+        let is_base = !self.has_base;
+        self.has_base = true;
+        let pairs = pair(&self.new, old, &self.former, is_base);
         for (key, history) in &mut self.histories {
-            let takes_all = self.purpose.takes_all(history);
-            if !is_nearest && !takes_all && !history.earlier.is_empty() {
-                continue;
+            let needs_all = self.purpose.needs_all_versions(history);
+            let decides_verdict = needs_all || history.earlier.is_empty();
+            let old_keys = pairs.get(key).into_iter().flatten();
+            let versions: Vec<_> = old_keys.map(|old_key| &old.entries[*old_key].schema).collect();
+            if is_base && !versions.iter().any(|version| version.has_texts_of(&history.new)) {
+                history.add_folder_versions(&self.new.entries[key], &self.new, old, needs_all);
             }
-            let (entry, own) = (&self.new.entries[key], pairs.get(key).into_iter().flatten());
-            let own: Vec<_> = own.map(|key| &old.entries[*key].schema).collect();
-            if is_nearest && !own.iter().any(|one| one.has_texts_of(&history.new)) {
-                Self::add_versions(history, entry, [&self.new, old], takes_all);
-            }
-            for one in own {
-                history.add(one);
+            for version in versions {
+                history.add(version, decides_verdict);
             }
         }
-        if is_nearest {
-            for (key, old_key) in pairs.iter().flat_map(|(key, all)| all.iter().map(move |old_key| (*key, *old_key))) {
-                if key != old_key {
-                    self.former.entry(key.clone()).or_default().insert(old_key.clone());
-                }
-            }
-            let paired: BTreeSet<_> = pairs.into_values().flatten().collect();
-            let lost: Vec<_> = old.asked().filter(|(key, _)| !paired.contains(key)).collect();
-            self.report_omissions(old, &lost);
+        if !is_base {
+            return;
         }
+        // Older sets have a moved file at its old place.
+        for (&key, old_keys) in &pairs {
+            for &old_key in old_keys.iter().filter(|old_key| **old_key != key) {
+                self.former.entry(key.clone()).or_default().insert(old_key.clone());
+            }
+        }
+        for (key, entry) in &old.entries {
+            if self.new.entries.get(key).is_none_or(|new| new.schema.own.text != entry.schema.own.text) {
+                self.replaced.push(entry.schema.clone());
+            }
+        }
+        self.unchecked = self.report_unread(old);
+        self.unchecked.extend(self.report_removed(old, &pairs));
     }
 
-    /// In the layout of `apply`, a new or edited version follows the files before it and the latest version that was there.
-    fn add_versions(history: &mut History, entry: &Entry, [new, old]: [&SchemaSet; 2], takes_all: bool) {
-        let Some(version) = &entry.version else { return };
-        let mut before = versions_in(new, entry);
-        before.retain(|(number, ..)| *number < version.number);
-        if before.first().is_none_or(|(_, key, _)| old.entries.contains_key(*key)) {
-            versions_in(old, entry).iter().take(1).for_each(|(.., latest)| history.add(&latest.schema));
-        }
-        before.iter().take(if takes_all { usize::MAX } else { 1 }).for_each(|(.., one)| history.add(&one.schema));
-    }
-
-    fn report_omissions(&mut self, old: &SchemaSet, lost: &[(&Key, &Entry)]) {
-        let mut fail = |label: &str, why: String| {
-            self.unchecked.push(SchemaReport::failed(label, Verdict::NotChecked, Finding::new("NOT_CHECKED", why)));
-        };
+    /// Returns a report for each changed file that cannot be compared, so that it does not pass unchecked.
+    fn report_unread(&self, base: &SchemaSet) -> Vec<SchemaReport> {
+        let mut reports = Vec::new();
         for (file, unread) in &self.new.unread {
-            if unread.digest.is_none() || old.unread.get(file).is_none_or(|before| before.digest != unread.digest) {
-                fail(
-                    &unread.label,
-                    format!("it has changed and is not read, since {}; --exclude leaves it out", unread.why),
-                );
+            if unread.digest.is_none() || base.unread.get(file).is_none_or(|before| before.digest != unread.digest) {
+                let why = format!("it has changed and is not read, since {}; --exclude leaves it out", unread.why);
+                reports.push(not_checked(&unread.label, why));
             }
         }
-        for (file, before) in &old.unread {
-            if let Some((_, entry)) = self.new.asked().find(|((path, _), _)| path == file) {
-                fail(&entry.schema.own.label, format!("{} is not read: {}", before.label, before.why));
+        for (file, before) in &base.unread {
+            let Some((_, entry)) = self.new.asked().find(|((path, _), _)| path == file) else { continue };
+            let why = format!("{} is not read: {}", before.label, before.why);
+            // A link may lead to a schema that Git lacks. Any other file was no text, and has been repaired.
+            if entry.schema.own.path().is_symlink() {
+                reports.push(not_checked(&entry.schema.own.label, why));
+            } else {
+                self.reporter.warn(&why);
             }
         }
-        for ((file, _), entry) in lost {
+        reports
+    }
+
+    /// Warns of each removed schema, and returns a report for each file that stays and no longer holds one.
+    fn report_removed(&self, base: &SchemaSet, pairs: &Pairs<'_>) -> Vec<SchemaReport> {
+        let paired: BTreeSet<_> = pairs.values().flatten().collect();
+        let mut reports = Vec::new();
+        for ((file, _), entry) in base.asked().filter(|(key, _)| !paired.contains(key)) {
             let label = &entry.schema.own.label;
-            match self.new.others.get(file) {
-                Some(other) => {
-                    fail(other, format!("{label} is a schema, and this file holds none; --exclude leaves it out"));
-                }
-                None if self.new.unread.contains_key(file) => {}
-                None => self.reporter.warn(&format!("{label} is removed, and is not compared")),
+            // A file with a syntax error counts as a schema, although its repair may show a `package.json`.
+            if let Some(other) = self.new.others.get(file)
+                && entry.schema.parsed().is_ok()
+            {
+                let why = format!("{label} is a schema, and this file holds none; --exclude leaves it out");
+                reports.push(not_checked(other, why));
+            } else if !self.new.unread.contains_key(file) {
+                self.reporter.warn(&format!("{label} is removed, and is not compared"));
             }
+        }
+        reports
+    }
+
+    pub(super) fn remove_invalid_versions(&mut self) {
+        for history in self.histories.values_mut() {
+            remove_invalid_versions(history, self.reporter);
         }
     }
 
-    pub(super) fn finish(self) -> Histories {
-        Histories { all: self.histories.into_values().collect(), unchecked: self.unchecked }
+    pub(super) fn finish(mut self) -> Histories {
+        if self.has_base {
+            for (key, history) in &mut self.histories {
+                let needs_all = self.purpose.needs_all_versions(history);
+                self.new.entries[key].add_earlier_files(history, needs_all);
+            }
+        }
+        Histories { all: self.histories.into_values().collect(), unchecked: self.unchecked, replaced: self.replaced }
     }
+}
+
+fn not_checked(label: &str, why: String) -> SchemaReport {
+    SchemaReport::failed(label, Verdict::NotChecked, Finding::new("NOT_CHECKED", why))
 }

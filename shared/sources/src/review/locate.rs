@@ -17,23 +17,25 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
     for finding in findings {
         let import = import_with(finding, schema);
         let text = import.unwrap_or(&schema.own);
-        let key = finding.site().map(|site| (site.clone(), finding.kind));
+        let is_in_import = import.is_some();
+        let kind = finding.cause().map_or(finding.kind, |cause| cause.kind);
+        let key = finding.site().map(|site| (site.clone(), kind));
         if let Some((key, file)) = key.as_ref().zip(text.file.as_ref())
             && let Some((line, excerpt)) = text.located.borrow().get(key)
         {
-            finding.place = Some(Place::new(file, *line, excerpt));
+            finding.place = Some(Place { is_in_import, ..Place::new(file, *line, excerpt) });
             continue;
         }
         let Some(source) = sources.entry(&text.label).or_insert_with(|| Source::new(text)) else { continue };
         let token = match (finding.site(), &finding.path) {
             (Some(Site { reference: Some(name), .. }), _) if import.is_none() => source.use_of(name),
-            (Some(site), _) => source.site(site, finding.kind),
+            (Some(site), _) => source.site(site, kind),
             (None, Some(path)) => source.path(path),
             (None, None) => None,
         };
         let place = source.place(token);
         text.located.borrow_mut().extend(key.map(|key| (key, (place.line, place.excerpt.clone()))));
-        finding.place = Some(place);
+        finding.place = Some(Place { is_in_import, ..place });
     }
 }
 

@@ -2,22 +2,33 @@
 
 mod finding;
 mod fix;
+mod hazards;
 mod history;
+mod lint;
 mod locate;
+mod losses;
+mod moved_types;
 mod pairing;
 mod past;
+mod printing;
 mod refusals;
+mod repair;
 mod report;
 mod revision;
 mod subject;
 mod succession;
 mod verdict;
 
-pub use finding::{Finding, Place, Style};
-pub(crate) use finding::{explained_lines, merge_causes};
+pub(crate) use finding::merge_causes;
+pub use finding::{Finding, Place};
 pub use fix::FixError;
+pub use hazards::find_subject_hazards;
 pub use history::{Histories, History, Purpose, against_sets};
+pub use lint::Linter;
 pub(crate) use locate::place_of_import;
+pub use losses::find_losses;
+pub use printing::Style;
+pub(crate) use printing::explained_lines;
 pub use refusals::refusals;
 pub use report::{SchemaReport, Verdict};
 pub use revision::Revision;

@@ -93,6 +93,10 @@ fn by_marks<'a>(
     let olds: Vec<_> = unpaired(pairs, old).into_iter().map(|(key, entry)| (key, entry, marks(entry))).collect();
     let mut candidates = Vec::new();
     for (key, entry) in new.asked().filter(|(key, _)| !olds.is_empty() && !pairs.contains_key(key)) {
+        // The files of one series resemble each other, and their names say which follows which.
+        if entry.earlier_files.is_some() {
+            continue;
+        }
         let own = marks(entry);
         for (old_key, before, theirs) in &olds {
             let (shared, all) = (own.intersection(theirs).count(), own.union(theirs).count());

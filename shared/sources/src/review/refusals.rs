@@ -1,6 +1,5 @@
 //! What `push` would refuse in a tree whatever the registry has, such as two files for one subject.
 
-use super::Finding;
 use super::history::History;
 use super::report::{SchemaReport, Verdict};
 use crate::push::graph::{Graph, SUBJECT_TAKEN, Unit};
@@ -28,9 +27,23 @@ pub fn refusals(
     let newly_named = units.iter().filter(|unit| differs(unit, has_same_name));
     let new_subjects: BTreeSet<_> = newly_named.flat_map(|unit| unit.subjects.clone()).collect();
     let mut reports = Vec::new();
+    // Faults of files that nobody has edited share one line.
+    let mut old_faults = Vec::new();
     for unit in &mut units {
-        if let Some(Finding { message: why, .. }) = unit.missing_imports() {
-            reporter.warn(&format!("push would refuse a new version of {}: {why}", unit.schema.own.label));
+        let is_edited = differs(unit, |old, new| old.own.text == new.own.text);
+        let mut warn = |line: String| {
+            if is_edited || reporter.is_verbose() {
+                reporter.warn(&line);
+            } else {
+                old_faults.push(line);
+            }
+        };
+        if let Some(finding) = unit.missing_imports() {
+            if is_edited && search.project.exists() && unit.schema.validated().is_ok() {
+                reports.push(SchemaReport::failed(&unit.schema.own.label, Verdict::Refused, finding));
+                continue;
+            }
+            warn(format!("push would refuse a new version of {}: {}", unit.schema.own.label, finding.message));
         }
         let Some(finding) = unit.fault.take() else { continue };
         let is_new = if finding.kind == SUBJECT_TAKEN {
@@ -42,7 +55,14 @@ pub fn refusals(
         if is_new || search.project.exists() {
             reports.push(SchemaReport::failed(label, Verdict::Refused, finding));
         } else {
-            reporter.warn(&format!("push would refuse {label}: {}", finding.message));
+            warn(format!("push would refuse {label}: {}", finding.message));
+        }
+    }
+    match &old_faults[..] {
+        [] => {}
+        [only] => reporter.warn(only),
+        [first, rest @ ..] => {
+            reporter.warn(&format!("{first} (and {} more in unchanged files; see --verbose)", rest.len()))
         }
     }
     Ok(reports)
@@ -64,6 +84,7 @@ pub(super) fn units_at(
     }
     let mut graph = Graph::new(&mut readers, all, &search.project, search.project.context())?;
     graph.refuse_shared_subjects();
+    graph.refuse_unreachable_imports();
     Ok(graph.units)
 }
 

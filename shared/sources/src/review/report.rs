@@ -1,8 +1,10 @@
 //! What `check` and `lint` found in one schema.
 
-use super::finding::{Finding, GREEN, RED, Style, explained_lines, merge_causes};
+use super::finding::{Finding, merge_causes};
 use super::locate::{locate, place_of_fault};
-use crate::{InvalidText, LinkedSchema, SchemaText};
+use super::printing::{GREEN, RED, Style, explained_lines};
+use crate::{InvalidText, LinkedSchema, SchemaText, Settings};
+use registrar_client::Reporter;
 use registrar_explain::{Advised, UpgradeOrder};
 use registrar_text::printable_line;
 use serde::Serialize;
@@ -95,6 +97,33 @@ impl SchemaReport {
         }
     }
 
+    /// Adds the entry for `accept` that lets exactly this change pass. Only a project with a `registrar.toml` has one.
+    pub(crate) fn offer_acceptance(&mut self, settings: &Settings, old: Option<&LinkedSchema>, new: &LinkedSchema) {
+        self.advice.accept_entry = settings.accept_entry(old, new);
+        if let Some(finding) = self.findings.iter_mut().find(|finding| !finding.is_repeat) {
+            finding.accept_entries = Vec::from_iter(self.advice.accept_entry.clone());
+        }
+    }
+
+    /// Lets an incompatible schema pass if the project accepts it, and otherwise says how to accept it.
+    pub(crate) fn excuse(
+        mut self,
+        settings: &Settings,
+        old: Option<&LinkedSchema>,
+        new: &LinkedSchema,
+        reporter: &dyn Reporter,
+    ) -> Self {
+        if self.verdict != Verdict::Incompatible {
+            return self;
+        }
+        let Some(reason) = settings.acceptance(old, new) else {
+            self.offer_acceptance(settings, old, new);
+            return self;
+        };
+        reporter.warn(&format!("{} is incompatible, which is accepted: {reason}", self.source));
+        Self { verdict: Verdict::Accepted, findings: Vec::new(), advice: Advised::default(), ..self }
+    }
+
     /// Makes the reports print each cause once.
     pub fn merge_causes(reports: &mut [Self]) {
         merge_causes(reports.iter_mut().flat_map(|Self { source, findings, warnings, .. }| {
@@ -110,6 +139,22 @@ impl SchemaReport {
             && self.upgrade.is_none_or(|order| order == UpgradeOrder::Any)
     }
 
+    fn has_own_cause(&self) -> bool {
+        self.findings.iter().chain(&self.warnings).any(|finding| !finding.is_repeat)
+    }
+
+    /// Returns its lines in the report on a tree, where a file that nobody has edited takes one line at most.
+    pub fn lines_among_many(&self, style: Style) -> Vec<String> {
+        if style.is_for_person() && self.is_unaffected() {
+            return Vec::new();
+        }
+        let mut lines = self.lines(style);
+        if self.is_unedited && !self.has_own_cause() && !self.advice.is_verbose {
+            lines.truncate(1);
+        }
+        lines
+    }
+
     /// Returns the report as text that is safe for a terminal.
     pub fn lines(&self, style: Style) -> Vec<String> {
         let level = self.level.map(|level| format!(" ({level})")).unwrap_or_default();
@@ -118,8 +163,8 @@ impl SchemaReport {
         let verdict = style.paint(if self.findings.is_empty() { GREEN } else { RED }, self.verdict.into());
         let mut all = vec![format!("{start}{}: {verdict}{level}", printable_line(&self.source))];
         all.extend(explained_lines(&self.source, self.findings.iter().chain(&self.warnings), &self.advice, style));
-        let has_own_lines = self.findings.is_empty() || all.len() > 1;
-        if has_own_lines
+        // Nobody upgrades to a schema that is refused.
+        if (self.findings.is_empty() || (self.advice.is_verbose && self.has_own_cause()))
             && let Some(order) = self.upgrade
             && (self.warnings.is_empty() || order != UpgradeOrder::Any)
         {

@@ -2,7 +2,7 @@
 
 use super::history::{Comparison, Histories, Purpose};
 use super::pairing::FormerKeys;
-use super::past::read_history;
+use super::past::HistoryReader;
 use super::succession::{Change, Succession, successions};
 use crate::git::Repository;
 use crate::search::{Entry, Key, SchemaSet, Search};
@@ -36,13 +36,42 @@ impl Revision<'_> {
         let mut former = self.named_pairs(&new)?;
         let repository = self.repository()?;
         let (mut old, change) = self.read(search, &repository, &new)?;
-        match successions(search, (&repository, self.name), self.paths, change) {
+        match successions(search, &repository, self.name, self.paths, change) {
             Ok(all) => all.into_iter().for_each(|one| follow(one, [&mut new, &mut old], &mut former, purpose)),
             // The revision cannot be repaired, and could not be pushed.
             Err(why) => reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name)),
         }
-        let paired = self.pair(Comparison::new(new, former, purpose, reporter), &old)?;
-        read_history(search, (&repository, self.name), self.paths, paired)
+        let mut comparison = self.pair(Comparison::new(new, former, purpose, reporter), &old)?;
+        self.add_earlier_settings(search, &repository, &mut comparison)?;
+        let reader =
+            HistoryReader { search, repository: &repository, revision: self.name, paths: self.paths.to_vec(), purpose };
+        reader.add_versions(&mut comparison)?;
+        comparison.histories.values().try_for_each(|history| repository.check_fetched(history.new.own.path()))?;
+        comparison.remove_invalid_versions();
+        Ok(comparison.finish())
+    }
+
+    /// An edit of `registrar.toml` alone can end a field's encryption, so the revision's own tags and rules are needed.
+    fn add_earlier_settings(
+        &self,
+        search: &Search,
+        repository: &Repository,
+        comparison: &mut Comparison,
+    ) -> Result<(), Error> {
+        // The pairing by subjects has warned of a configuration that cannot be read.
+        let Ok(project) = search.project.as_in(&search.tree_at(repository, self.name, self.paths)?) else {
+            return Ok(());
+        };
+        let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
+        for history in comparison.histories.values_mut() {
+            let Some(file) = history.earlier.back().map(|old| old.own.path()) else { continue };
+            if !project.has_text_of(&search.project) || file != history.new.own.path() {
+                let folder = file.parent().unwrap_or(file);
+                let root = roots.iter().map(PathBuf::as_path).find(|root| folder.starts_with(root)).unwrap_or(folder);
+                history.earlier_settings = Some(project.settings(file, root));
+            }
+        }
+        Ok(())
     }
 
     fn named_pairs(&self, new: &SchemaSet) -> Result<FormerKeys, Error> {
@@ -86,7 +115,7 @@ impl Revision<'_> {
         if let Some((file, _)) = comparison.former.values().flatten().find(|key| !old.entries.contains_key(key)) {
             return Err(ErrorKind::Usage.because(format!("{} has no schema at {}", self.name, file.display())));
         }
-        comparison.add(old);
+        comparison.add_set(old);
         for history in comparison.histories.values_mut() {
             history.is_unchanged =
                 history.earlier.len() == 1 && comparison.purpose.sees_no_change(&history.earlier[0], &history.new);

@@ -154,8 +154,15 @@ impl<'a> SubjectCheck<'a> {
             group.as_ref().is_none_or(|(name, value)| version["metadata"]["properties"][name] == *value)
         };
         let earlier = registered::versions_where(self.client, self.subject, depth, is_in_group).await?;
-        let mut report =
-            rules.judge(&History { settings: self.settings.clone(), ..History::new(new.clone(), earlier) })?;
+        let mut history = History { settings: self.settings.clone(), ..History::new(new.clone(), earlier) };
+        if self.review.reads_all_versions
+            && depth == Depth::Latest
+            && let Some(latest) = history.earlier.back()
+        {
+            let live = registered::versions_where(self.client, self.subject, Depth::Live, is_in_group).await?;
+            history.older = live.into_iter().take_while(|old| old.own.label != latest.own.label).collect();
+        }
+        let mut report = rules.judge(&history)?;
         if let Err(failure) = self.confirm_advice(new, &mut report).await {
             self.review.reporter.note(&format!("no advice is given, since it could not be confirmed: {failure}"));
             report.advice = Advised::default();

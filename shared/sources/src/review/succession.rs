@@ -31,7 +31,8 @@ pub(super) struct Succession {
 /// Returns the successions of the schemas at `paths` and of all that they import.
 pub(super) fn successions(
     search: &Search,
-    (repository, revision): (&Repository, &str),
+    repository: &Repository,
+    revision: &str,
     paths: &[PathBuf],
     change: Change,
 ) -> Result<Vec<Succession>, Error> {
@@ -70,7 +71,7 @@ fn owners(units: &[Unit]) -> HashMap<&String, Vec<&LinkedSchema>> {
 
 fn by_subject(new: &[Unit], old: &[Unit]) -> Vec<Succession> {
     let (now, before, mut all) = (owners(new), owners(old), Vec::new());
-    for Unit { schema, subjects, settings, .. } in new {
+    for Unit { schema, subjects, settings, .. } in new.iter().filter(|unit| unit.settings.version.is_none()) {
         // `push` refuses a subject that several files have.
         for subject in subjects.iter().filter(|subject| now[subject].len() == 1) {
             if let Some(&[old]) = before.get(subject).map(Vec::as_slice)

@@ -1,17 +1,21 @@
 //! The compatibility of a new schema with its earlier versions, by the code that the registry uses.
 
+use super::hazards::find_file_hazards;
 use super::history::History;
+use super::losses::LossSearch;
 use super::{Finding, SchemaReport, Verdict};
 use crate::LinkedSchema;
 use std::path::Path;
 
 use registrar_client::{Error, Reporter};
 use registrar_explain::{
-    ExampleSearch, Explainer, Question, Rename, SOURCE_FLAGS, Safety, SettingPlace, Situation, UpgradeOrder, Version,
+    ExampleSearch, Explainer, Question, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, Safety, SettingPlace, Situation,
+    UpgradeOrder, Version,
 };
 use registrar_formats::review::Direction;
 use registrar_formats::{Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, ProtobufRules, compatibility_with};
 use registrar_model::{Level, Policy};
+use registrar_text::Command;
 use std::rc::Rc;
 
 /// What all checks of one command share.
@@ -24,6 +28,10 @@ pub struct Review {
     pub renames: Vec<Rename>,
     /// The budget for examples.
     pub examples: ExampleSearch,
+    /// The user's `check`, which advice repeats with `--fix`.
+    pub command: Option<Command>,
+    /// Whether all versions of a subject are read to find drift, even if its level regards only the latest.
+    pub reads_all_versions: bool,
     /// Takes the lines for the user.
     pub reporter: &'static dyn Reporter,
 }
@@ -31,19 +39,39 @@ pub struct Review {
 impl Review {
     /// Overrules no setting.
     pub fn new(reporter: &'static dyn Reporter) -> Self {
-        Self { level: None, policy: None, renames: Vec::new(), examples: ExampleSearch::default(), reporter }
+        Self {
+            level: None,
+            policy: None,
+            renames: Vec::new(),
+            examples: ExampleSearch::default(),
+            command: None,
+            reads_all_versions: false,
+            reporter,
+        }
+    }
+
+    pub(super) fn level_for(&self, history: &History) -> Level {
+        self.level.or(history.settings.level).unwrap_or(Level::Backward)
+    }
+
+    pub(super) fn policy_for(&self, history: &History) -> Policy {
+        self.policy.or(history.settings.policy).unwrap_or(Policy::Strict)
     }
 
     /// Judges a schema without a registry.
     pub fn judge(&self, history: &History) -> Result<SchemaReport, Error> {
-        let settings = &history.settings;
-        let level = self.level.or(settings.level).unwrap_or(Level::Backward);
-        let policy = self.policy.or(settings.policy).unwrap_or(Policy::Strict);
-        let mut report = CheckRules { level, policy, subject: None, review: self }.judge(history)?;
+        let rules = CheckRules {
+            level: self.level_for(history),
+            policy: self.policy_for(history),
+            subject: None,
+            review: self,
+        };
+        let mut report = rules.judge(history)?;
+        report.warnings.extend(find_file_hazards(history)?);
         report.is_unedited = history.earlier.back().is_some_and(|old| {
             old.own.text == history.new.own.text && old.own.path().file_name() == history.new.own.path().file_name()
         });
-        Ok(settings.excuse(report, history.earlier.back(), &history.new, self.reporter))
+        Ok(report.excuse(&history.settings, history.earlier.back(), &history.new, self.reporter))
     }
 }
 
@@ -92,6 +120,7 @@ impl CheckRules<'_> {
             safety: Safety::default(),
             report,
         };
+        comparer.explainer.set_policy(self.policy);
         for direction in [Direction::Backward, Direction::Forward] {
             for (age, (old, linked)) in earlier.iter().zip(history.earlier.iter().rev()).enumerate() {
                 if !linked.has_texts_of(&history.new) {
@@ -99,13 +128,16 @@ impl CheckRules<'_> {
                 }
             }
         }
+        comparer.add_drift(history)?;
         let mut report = SchemaReport { upgrade: comparer.safety.order(), ..comparer.report }.located_in(&history.new);
         report.verdict = if report.findings.is_empty() { Verdict::Compatible } else { Verdict::Incompatible };
         let has_own_warning = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
         if !report.findings.is_empty() || has_own_warning || !self.review.renames.is_empty() {
             report.advice = self.advice(history, &new, &earlier, &report.findings);
+            report.advice.check_command = self.check_command(&history.new);
             report.name_remedies();
         }
+        report.advice.is_verbose = self.review.reporter.is_verbose();
         SchemaReport::merge_causes(std::slice::from_mut(&mut report));
         Ok(report)
     }
@@ -133,6 +165,17 @@ impl CheckRules<'_> {
         if is_imported { question.advice_without_edits() } else { question.advice() }
     }
 
+    /// Returns a check of the same file against the same versions.
+    fn check_command(self, new: &LinkedSchema) -> Option<Command> {
+        if !is_on_disk(new) {
+            return None;
+        }
+        self.review.command.clone().or_else(|| {
+            let flags = self.review.reporter.given_flags(&[&SOURCE_FLAGS[..], &REGISTRY_FLAGS[..]].concat());
+            Some(Command::new("check", &[&new.own.label]).flag("--subject", self.subject?).flags(flags))
+        })
+    }
+
     fn situation(self, History { new, settings, .. }: &History) -> Situation {
         let place = |has_flag: bool, configured: Option<&SettingPlace>| match (configured, self.subject) {
             _ if has_flag => SettingPlace::Flag,
@@ -140,15 +183,18 @@ impl CheckRules<'_> {
             (Some(place), _) => place.clone(),
             (None, None) => SettingPlace::Flag,
         };
-        let is_file = new.own.file.as_ref().is_some_and(|file| Path::new(&file.label).is_file());
         Situation {
             level: place(self.review.level.is_some(), settings.level_place.as_ref()),
             policy: place(self.review.policy.is_some(), settings.policy_place.as_ref()),
             subject: self.subject.map(str::to_owned),
-            file: if is_file { new.own.label.clone() } else { "FILE".to_owned() },
+            file: if is_on_disk(new) { new.own.label.clone() } else { "FILE".to_owned() },
             flags: self.review.reporter.given_flags(&SOURCE_FLAGS),
         }
     }
+}
+
+fn is_on_disk(schema: &LinkedSchema) -> bool {
+    schema.own.file.as_ref().is_some_and(|file| Path::new(&file.label).is_file())
 }
 
 /// Collects the findings and warnings of one schema.
@@ -163,34 +209,55 @@ struct Comparer<'a> {
 impl Comparer<'_> {
     fn compare(&mut self, old: &Version, label: &str, direction: Direction, is_latest: bool) {
         let counts = direction.arrange(self.rules.level.checks_backward(), self.rules.level.checks_forward()).0;
-        let against =
-            |finding| Finding { against: Some(label.to_owned()), direction: Some(direction.name()), ..finding };
+        let against = |finding| Finding {
+            against: Some(label.to_owned()),
+            direction: Some(direction.name()),
+            is_against_older: !is_latest,
+            ..finding
+        };
         if old.schema.schema_type() != self.new.schema.schema_type() {
             let finding =
                 Finding::new("SCHEMA_TYPE_CHANGED", "The versions have different languages; use a new subject");
             self.report.findings.extend(counts.then(|| against(finding)));
             return self.safety.harm(direction);
         }
-        let mut differences = self.differences(old, direction, label);
-        if !differences.is_empty() {
-            self.safety.harm(direction);
-        }
-        if !counts {
-            differences.clear();
-        }
+        let differences = self.differences(old, direction, label);
         // Old data stay in a topic at any level, so their losses always count.
         let warns = is_latest && (counts || direction == Direction::Backward);
-        if !warns && differences.is_empty() && self.safety.is_harmed(direction) {
+        if !warns && (!counts || differences.is_empty()) && self.safety.is_harmed(direction) {
             return;
         }
         let mut found = self.explainer.explain(self.new, old, direction, &differences);
+        if !is_latest {
+            // Only drift is new there; the rest was lost by earlier changes.
+            found.losses.clear();
+        }
         self.safety.regard((self.new, old), direction, (self.rules.policy, &found), &self.explainer);
+        if !counts {
+            found.breaks.clear();
+        }
         self.explainer.examples.illustrate(self.new, old, &mut found.breaks);
         self.report.findings.extend(found.breaks.into_iter().map(Finding::explained).map(against));
         if warns {
             self.explainer.examples.illustrate(self.new, old, &mut found.losses);
             self.report.warnings.extend(found.losses.into_iter().map(Finding::explained).map(against));
         }
+    }
+
+    /// Warns of the earlier versions that the latest one reads correctly, and the new one does not.
+    fn add_drift(&mut self, history: &History) -> Result<(), Error> {
+        let CheckRules { level, policy, review, .. } = self.rules;
+        let versions: Vec<_> = history.older.iter().chain(&history.earlier).cloned().collect();
+        for warning in (LossSearch { level, policy, review }).find_drift(&history.new, &versions)? {
+            if let Some(explanation) = &warning.explanation {
+                self.safety.regard_loss(&explanation.cause, explanation.direction);
+            }
+            let mut reported = self.report.findings.iter().chain(&self.report.warnings);
+            if warning.site().is_none() || reported.all(|finding| finding.site() != warning.site()) {
+                self.report.warnings.push(warning);
+            }
+        }
+        Ok(())
     }
 
     fn differences(&self, old: &Version, direction: Direction, label: &str) -> Vec<Difference> {

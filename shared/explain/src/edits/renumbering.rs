@@ -1,0 +1,92 @@
+//! The fix for Protobuf fields that were numbered anew.
+//!
+//! An author who inserts `currency = 2` and moves `cents` from 2 to 3 makes readers misread old messages. The fix gives
+//! `cents` the number 2 again, and `currency` a number that no version has used. It loses no value.
+
+use crate::cure::{Cure, Treatment};
+use registrar_formats::review::{Declaration, Outline, Site, TypeOutline};
+use std::collections::{HashMap, HashSet};
+use std::ops::RangeInclusive;
+
+const RESERVED_BY_PROTOBUF: RangeInclusive<i32> = 19_000..=19_999;
+
+/// Plans the edits that restore the numbers of the latest version. `earlier` has the newest version first.
+pub(crate) fn plan_old_numbers(new: &Outline, earlier: &[Outline]) -> Vec<Cure> {
+    let mut histories = HashMap::<&str, Vec<&TypeOutline>>::new();
+    for old_type in earlier.iter().flat_map(|outline| &outline.types) {
+        histories.entry(&old_type.head.name).or_default().push(old_type);
+    }
+    let plan = |new_type: &TypeOutline| plan_type(new_type, histories.get(new_type.head.name.as_str())?);
+    new.types.iter().filter_map(plan).flatten().collect()
+}
+
+/// Returns `None` if no field of the type has moved, or no number is left.
+fn plan_type(new: &TypeOutline, history: &[&TypeOutline]) -> Option<Vec<Cure>> {
+    let old = *history.first()?;
+    let moved = find_moved_fields(new, old);
+    if moved.is_empty() {
+        return None;
+    }
+    let restored: HashSet<_> = moved.values().copied().collect();
+    let staying = new.fields.iter().filter(|field| !moved.contains_key(field.name.as_str()));
+    let old_fields = history.iter().flat_map(|version| &version.fields);
+    let mut highest = staying.chain(old_fields).filter_map(|field| field.number).max()?;
+    // The first constant of an enum is its default, so new constants must not stay in front of it.
+    let first_name = &old.fields.first()?.name;
+    let first_position = new.fields.iter().position(|field| field.name == *first_name).unwrap_or(0);
+    let mut cures = Vec::new();
+    for (position, field) in new.fields.iter().enumerate() {
+        let is_moved_last = new.head.kind == "enum" && position < first_position;
+        let (number, effect) = if let Some(&number) = moved.get(field.name.as_str()) {
+            (number, None)
+        } else if field.number.is_some_and(|number| restored.contains(&number)) {
+            highest = next_free_number(highest, new, history)?;
+            (highest, describe_possible_rename(field, new, old))
+        } else {
+            continue;
+        };
+        cures.push(Cure {
+            site: Site { reference: None, owner: new.head.name.clone(), member: Some(field.name.clone()) },
+            name: new.path_of(field),
+            treatment: Treatment::SetNumber { number, is_moved_last },
+            age: 0,
+            effect,
+        });
+    }
+    Some(cures)
+}
+
+/// Returns the old number of each field that has another one now.
+fn find_moved_fields<'a>(new: &'a TypeOutline, old: &TypeOutline) -> HashMap<&'a str, i32> {
+    let old_fields: HashMap<_, _> = old.fields.iter().map(|field| (field.name.as_str(), field)).collect();
+    let used: HashSet<_> = new.fields.iter().filter_map(|field| field.number).collect();
+    let mut moved = HashMap::new();
+    for field in &new.fields {
+        let Some(old_field) = old_fields.get(field.name.as_str()) else { continue };
+        let Some(number) = old_field.number else { continue };
+        // A new number is the usual way to change a field's type.
+        let is_reserved = new.reserved_numbers.iter().any(|range| range.contains(&number));
+        let is_intended = is_reserved || (field.kind != old_field.kind && !used.contains(&number));
+        if field.number != Some(number) && !is_intended {
+            moved.insert(field.name.as_str(), number);
+        }
+    }
+    moved
+}
+
+fn next_free_number(highest: i32, new: &TypeOutline, history: &[&TypeOutline]) -> Option<i32> {
+    let mut reserved = vec![RESERVED_BY_PROTOBUF];
+    reserved.extend(history.iter().chain([&new]).flat_map(|version| version.reserved_numbers.clone()));
+    let mut number = highest.checked_add(1)?;
+    while let Some(range) = reserved.iter().find(|range| range.contains(&number)) {
+        number = range.end().checked_add(1)?;
+    }
+    Some(number)
+}
+
+/// A field that was both renamed and moved looks like a new one, and only its author knows.
+fn describe_possible_rename(field: &Declaration, new: &TypeOutline, old: &TypeOutline) -> Option<String> {
+    let is_removed = |old_field: &&Declaration| new.fields.iter().all(|kept| kept.name != old_field.name);
+    let removed = old.fields.iter().filter(|old_field| old_field.kind == field.kind).find(is_removed)?;
+    Some(format!("{} does not get the values of {}", new.path_of(field), removed.name))
+}

@@ -1,0 +1,99 @@
+//! An example message as one line, cut around the field that it is about.
+//!
+//! A record with fifty fields becomes `{…,"parcel":{…,"weight":5}}`. JSON output has the whole message.
+
+use registrar_formats::review::{Cause, Edit, Step};
+use registrar_text::shorten;
+use serde_json::Value;
+
+/// A value of at most this length is shown whole.
+const MAX_WHOLE_CHARS: usize = 80;
+/// How many members or items of one value are shown.
+const MAX_PARTS: usize = 3;
+
+/// The names that lead to the field of a cause, in either version.
+pub(crate) struct Focus<'a> {
+    /// The field's own name, if the cause is about a field.
+    field: Option<&'a str>,
+    names: Vec<&'a str>,
+    /// The fields around it.
+    route: Vec<&'a str>,
+}
+
+impl<'a> Focus<'a> {
+    pub(crate) fn of(cause: &'a Cause) -> Self {
+        let site = &cause.site;
+        let property = || site.owner.rsplit_once("/properties/")?.1.split('/').next();
+        let field = if site.owner.is_empty() { None } else { site.member.as_deref().or_else(property) };
+        let members = cause.probe.route.iter().filter_map(|step| match step {
+            Step::Member(name) => Some(name.as_str()),
+            Step::Item(_) | Step::Branch(_) => None,
+        });
+        let mut route: Vec<_> = members.collect();
+        route.extend(cause.field.iter().flat_map(|path| path.split('.')));
+        let mut names = Vec::from_iter(field);
+        if let Some(Edit::Alias(old_name)) = &cause.edit {
+            names.push(old_name);
+        }
+        Self { field, names, route }
+    }
+
+    /// Returns the name of the field if the message fails for lack of it.
+    pub(crate) fn missing_field(&self, message: &Value, error: &str) -> Option<&'a str> {
+        self.field.filter(|field| error.contains(field) && !mentions(message, &[field]))
+    }
+
+    /// Returns a message as text. `other` is the same message as the other version has it.
+    pub(crate) fn print(&self, value: &Value, other: Option<&Value>) -> String {
+        let whole = value.to_string();
+        let parts: Vec<_> = match value {
+            _ if whole.chars().count() <= MAX_WHOLE_CHARS => return whole,
+            Value::Object(members) => members
+                .iter()
+                .map(|(key, value)| Part { key: Some(key), value, other: other.and_then(|other| other.get(key)) })
+                .collect(),
+            Value::Array(items) => items
+                .iter()
+                .enumerate()
+                .map(|(index, value)| Part { key: None, value, other: other.and_then(|other| other.get(index)) })
+                .collect(),
+            _ => return shorten(&whole, MAX_WHOLE_CHARS),
+        };
+        let is_named =
+            |part: &Part<'_>| part.key.is_some_and(|key| self.names.contains(&key) || self.route.contains(&key));
+        let holds_field = |part: &Part<'_>| mentions(part.value, &self.names) || mentions(part.value, &self.route);
+        let differs = |part: &Part<'_>| other.is_some() && part.other != Some(part.value);
+        // The first of these tests that any part passes chooses the parts.
+        let tests: [&dyn Fn(&Part<'_>) -> bool; 3] = [&is_named, &holds_field, &differs];
+        let test = tests.into_iter().find(|test| parts.iter().any(test));
+        let chosen = parts.iter().filter(|part| test.map_or(self.field.is_none(), |test| test(part)));
+        let mut texts = Vec::new();
+        for part in chosen.take(MAX_PARTS) {
+            let key = part.key.map(|key| format!("{}:", Value::from(key))).unwrap_or_default();
+            texts.push(key + &self.print(part.value, part.other));
+        }
+        if texts.len() < parts.len() {
+            texts.insert(0, "…".to_owned());
+        }
+        if value.is_array() { format!("[{}]", texts.join(",")) } else { format!("{{{}}}", texts.join(",")) }
+    }
+}
+
+/// A member of an object, or an item of an array.
+struct Part<'a> {
+    key: Option<&'a str>,
+    value: &'a Value,
+    other: Option<&'a Value>,
+}
+
+/// Returns whether one of the names is a key or a symbol at any depth.
+fn mentions(value: &Value, names: &[&str]) -> bool {
+    match value {
+        Value::Object(members) => {
+            members.iter().any(|(key, inner)| names.contains(&key.as_str()) || mentions(inner, names))
+        }
+        Value::Array(items) => items.iter().any(|item| mentions(item, names)),
+        Value::String(symbol) => names.contains(&symbol.as_str()),
+        _ => false,
+    }
+}

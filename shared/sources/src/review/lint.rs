@@ -1,0 +1,231 @@
+//! `lint`: the changes that pass the compatibility check and still do harm.
+//!
+//! A schema fails for a lint rule of `formats`, for a loss of values (the rule `data-loss`), and for the end of a field's
+//! encryption. An entry in `accept` lets the whole change pass. Other hazards are warnings.
+
+use super::finding::Finding;
+use super::hazards::{find_file_hazards, find_subject_hazards};
+use super::history::{Histories, History};
+use super::losses::find_losses;
+use super::moved_types::{TypeMove, find_type_moves};
+use super::report::{SchemaReport, Verdict};
+use super::subject::level_in;
+use super::verdict::Review;
+use crate::registered::{self, Depth};
+use crate::settings::Settings;
+use crate::text::LinkedSchema;
+use registrar_client::{Error, RegistryClient};
+use registrar_formats::review::{DATA_LOSS_RULE, Lint, LintRule, lint_schemas};
+use registrar_model::Policy;
+use registrar_text::shell_word;
+use std::collections::{HashMap, HashSet};
+use std::path::Path;
+
+/// The options of one `lint` command.
+pub struct Linter<'a> {
+    /// The level, the policy and the budget for examples.
+    pub review: &'a Review,
+    /// The rules that are not reported.
+    pub allowed_rules: &'a [String],
+    /// The types and fields that are not reported.
+    pub ignored_paths: &'a [String],
+    /// Whether the files are compared with an earlier revision, so that a file without a history is known to be new.
+    pub has_revision: bool,
+    /// Whether findings that the latest earlier version had too are left out.
+    pub reports_only_new: bool,
+}
+
+/// What the other files of the command mean for one file.
+#[derive(Default)]
+struct Neighbours<'a> {
+    moved_in: Vec<&'a TypeMove>,
+    moved_out: Vec<&'a TypeMove>,
+    /// Whether an import has changed that is not linted itself.
+    has_outside_change: bool,
+}
+
+impl Linter<'_> {
+    /// Returns a report for each file.
+    pub fn lint_files(&self, histories: Histories) -> Result<Vec<SchemaReport>, Error> {
+        let moves = find_type_moves(&histories);
+        let linted: HashSet<_> = histories.all.iter().map(|history| history.new.own.path().as_os_str()).collect();
+        let mut reports = Vec::new();
+        for (position, history) in histories.all.iter().enumerate() {
+            let neighbours = Neighbours {
+                moved_in: moves.iter().filter(|moved| moved.to == position).collect(),
+                moved_out: moves.iter().filter(|moved| moved.from == Some(position)).collect(),
+                has_outside_change: has_changed_import(history, |file| !linted.contains(file.as_os_str())),
+            };
+            reports.push(self.lint(history, &neighbours, find_file_hazards(history)?)?);
+        }
+        reports.extend(histories.unchecked);
+        Ok(reports)
+    }
+
+    /// Records of soft-deleted versions are still in topics, so those versions count too.
+    pub async fn lint_against_subject(
+        &self,
+        client: &RegistryClient,
+        subject: &str,
+        new: LinkedSchema,
+        mut settings: Settings,
+    ) -> Result<SchemaReport, Error> {
+        let earlier = registered::versions(client, subject, Depth::WithDeleted).await?;
+        let config = registered::config(client, subject).await?;
+        settings.level = settings.level.or(level_in(&config));
+        settings.policy = settings.policy.or(config["compatibilityPolicy"].as_str().and_then(Policy::parse));
+        let hazards = find_subject_hazards(client, subject, &new, &settings).await?;
+        self.lint(&History { settings, ..History::new(new, earlier) }, &Neighbours::default(), hazards)
+    }
+
+    fn lint(
+        &self,
+        history: &History,
+        neighbours: &Neighbours<'_>,
+        hazards: Vec<Finding>,
+    ) -> Result<SchemaReport, Error> {
+        let History { new, settings, .. } = history;
+        let mut earlier = Vec::from(history.earlier.clone());
+        // A version that is registered or committed already is not its own predecessor.
+        let is_known = earlier.pop_if(|last| last.has_texts_of(new)).is_some();
+        // Even in an unchanged file, a changed import may have taken a type away.
+        if !(history.is_unchanged && is_known)
+            && let Err(error) = new.validated()
+        {
+            return Ok(SchemaReport::invalid(&new.own, &error));
+        }
+        let mut findings = Vec::new();
+        if !history.is_unchanged || neighbours.has_outside_change {
+            findings = self.compare_with_moves(history, &earlier, neighbours)?;
+        }
+        let (refusals, warnings): (Vec<_>, Vec<_>) = hazards.into_iter().partition(Finding::is_refused_hazard);
+        // Only the rules have changed if a known text ends an encryption.
+        let old = if refusals.is_empty() { earlier.last() } else { history.earlier.back() };
+        findings.extend(refusals.into_iter().map(|refusal| Finding { is_warning: false, ..refusal }));
+        if !findings.is_empty() && settings.acceptance(old, new).is_some() {
+            findings.clear();
+        }
+        let mut report = SchemaReport {
+            source: new.own.label.clone(),
+            verdict: if findings.is_empty() { Verdict::Clean } else { Verdict::Flawed },
+            findings,
+            warnings,
+            is_unedited: history.is_unchanged,
+            ..SchemaReport::default()
+        };
+        report.advice.is_verbose = self.review.reporter.is_verbose();
+        if report.findings.iter().any(|finding| finding.against.is_some() || finding.hazard.is_some()) {
+            report.offer_acceptance(settings, old, new);
+        }
+        Ok(report.located_in(new))
+    }
+
+    /// A type that has moved is reported in its new file, against the versions of its old one.
+    fn compare_with_moves(
+        &self,
+        history: &History,
+        earlier: &[LinkedSchema],
+        neighbours: &Neighbours<'_>,
+    ) -> Result<Vec<Finding>, Error> {
+        let concerns = |moved: &TypeMove, finding: &Finding| {
+            let path = finding.site().map(|site| &site.owner).or(finding.path.as_ref());
+            path.is_some_and(|path| moved.contains(path))
+        };
+        let mut findings = self.compare(history, earlier)?;
+        for moved in neighbours.moved_in.iter().chain(&neighbours.moved_out) {
+            findings.retain(|finding| !concerns(moved, finding));
+        }
+        for moved in &neighbours.moved_in {
+            findings
+                .extend(self.compare(history, &moved.earlier)?.into_iter().filter(|finding| concerns(moved, finding)));
+        }
+        Ok(findings)
+    }
+
+    /// Returns the broken rules and the losses. A loss that a rule has found too becomes the explanation of that finding.
+    fn compare(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Error> {
+        let level = self.review.level_for(history);
+        let policy = self.review.policy_for(history);
+        let mut losses = find_losses(&history.new, earlier, level, policy, self.review)?;
+        let mut findings = Vec::new();
+        let mut explained_paths = HashSet::new();
+        for lint in self.find_lints(history, earlier)? {
+            let is_exempt = self.is_exempt(history, lint.rule.into(), &lint.path);
+            // Teams allow these two rules for the sake of renames, which must not hide a real reuse.
+            let is_reuse = matches!(lint.rule, LintRule::NumberReused | LintRule::NameReused);
+            let may_be_loss =
+                lint.earlier.is_some() && lint.rule != LintRule::NumberNotReserved && !(is_exempt && is_reuse);
+            let same_path = |loss: &mut Finding| may_be_loss && loss.path.as_ref() == Some(&lint.path);
+            let loss = losses.extract_if(.., same_path).reduce(|first, _| first);
+            if is_exempt {
+                continue;
+            }
+            let is_repeat = is_reuse && explained_paths.contains(&lint.path);
+            if loss.is_some() {
+                explained_paths.insert(lint.path.clone());
+            }
+            findings.push(Finding {
+                kind: lint.rule.into(),
+                path: Some(lint.path),
+                against: lint.earlier.map(|index| earlier[index].own.label.clone()),
+                message: lint.message,
+                explanation: loss.and_then(|loss| loss.explanation),
+                is_repeat,
+                ..Finding::default()
+            });
+        }
+        losses.retain(|loss| !self.is_exempt(history, DATA_LOSS_RULE, loss.path.as_deref().unwrap_or_default()));
+        for mut loss in losses {
+            // Without a `registrar.toml` there is no `accept`.
+            if history.settings.name.is_none() {
+                loss.remedy = loss
+                    .path
+                    .as_ref()
+                    .map(|path| format!("If this is intended, add the flag --ignore {}", shell_word(path)));
+            }
+            findings.push(Finding { kind: DATA_LOSS_RULE, is_warning: false, ..loss });
+        }
+        Ok(findings)
+    }
+
+    fn find_lints(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Lint>, Error> {
+        let parsed = earlier.iter().map(LinkedSchema::parsed).collect::<Result<Vec<_>, _>>()?;
+        let lints_of = |schema: &LinkedSchema, count: usize| {
+            let mut lints =
+                lint_schemas(&parsed[..count], &schema.parsed()?).map_err(|error| schema.invalid(&error))?;
+            lints.extend(schema.ineffective_attributes());
+            Ok::<_, Error>(lints)
+        };
+        let mut lints = lints_of(&history.new, earlier.len())?;
+        // No old message has the records of a new file, and an id or a time has no sensible default.
+        if self.has_revision && history.earlier.is_empty() {
+            lints.retain(|lint| lint.rule != LintRule::NoDefault);
+        }
+        if self.reports_only_new
+            && !lints.is_empty()
+            && let Some(base) = earlier.last()
+        {
+            // With its history, the base lacks the findings on records that were new in it.
+            let mut known = lints_of(base, 0)?;
+            if earlier.len() > 1 {
+                known.extend(lints_of(base, earlier.len() - 1)?);
+            }
+            let known: HashSet<_> = known.iter().map(|lint| (lint.path.clone(), lint.message.clone())).collect();
+            lints.retain(|lint| !known.contains(&(lint.path.clone(), lint.message.clone())));
+        }
+        Ok(lints)
+    }
+
+    fn is_exempt(&self, history: &History, rule: &str, path: &str) -> bool {
+        self.allowed_rules.iter().any(|allowed| allowed == rule)
+            || self.ignored_paths.iter().any(|ignored| ignored == path)
+            || history.settings.exempts_finding(rule, path)
+    }
+}
+
+fn has_changed_import(history: &History, counts: impl Fn(&Path) -> bool) -> bool {
+    let Some(old) = history.earlier.back() else { return false };
+    let old_texts: HashMap<_, _> = old.imports.iter().map(|import| (&import.name, &import.schema.text)).collect();
+    let mut imports = history.new.imports.iter().filter(|import| counts(import.schema.path()));
+    imports.any(|import| old_texts.get(&import.name).is_some_and(|text| **text != import.schema.text))
+}

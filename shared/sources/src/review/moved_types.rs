@@ -1,0 +1,67 @@
+//! Protobuf types that a change has moved from one file to another. They are paired by their full names.
+
+use super::history::{Histories, History};
+use crate::text::LinkedSchema;
+use registrar_model::SchemaType;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::rc::Rc;
+
+/// The types that have gone from one old file to one new file.
+pub(super) struct TypeMove {
+    /// The position of the new file's history.
+    pub(super) to: usize,
+    /// The position of the old file's history, unless that file is deleted.
+    pub(super) from: Option<usize>,
+    /// The versions of the old file, the oldest first.
+    pub(super) earlier: Vec<LinkedSchema>,
+    /// The names of the types, without their package.
+    names: BTreeSet<String>,
+}
+
+impl TypeMove {
+    /// Returns whether a path such as `Order.Line.price` lies within one of the types.
+    pub(super) fn contains(&self, path: &str) -> bool {
+        self.names.contains(path.split_once('.').map_or(path, |(outermost, _)| outermost))
+    }
+}
+
+/// Returns the package and the name of each type at the top of a file.
+fn top_level_types(schema: &LinkedSchema) -> BTreeSet<(Option<String>, String)> {
+    if schema.own.schema_type != SchemaType::Protobuf {
+        return BTreeSet::new();
+    }
+    // An invalid file has a report of its own.
+    let Ok(outline) = schema.outline() else { return BTreeSet::new() };
+    let heads = outline.types.into_iter().skip(1).map(|declared| declared.head);
+    let heads = heads.filter(|head| head.kind != "extend" && !head.name.contains('.'));
+    heads.map(|head| (outline.namespace.clone(), head.name)).collect()
+}
+
+pub(super) fn find_type_moves(histories: &Histories) -> Vec<TypeMove> {
+    let mut arrivals = HashMap::new();
+    for (position, history) in histories.all.iter().enumerate().filter(|(_, history)| !history.is_unchanged) {
+        let before = history.earlier.back().map(top_level_types).unwrap_or_default();
+        arrivals.extend(top_level_types(&history.new).difference(&before).map(|name| (name.clone(), position)));
+    }
+    if arrivals.is_empty() {
+        return Vec::new();
+    }
+    let mut moves = Vec::new();
+    for old in &histories.replaced {
+        let follows = |history: &History| history.earlier.back().is_some_and(|last| Rc::ptr_eq(&last.own, &old.own));
+        let from = histories.all.iter().position(follows);
+        let successor = from.map(|position| &histories.all[position]);
+        let kept = successor.map(|history| top_level_types(&history.new)).unwrap_or_default();
+        let mut destinations = BTreeMap::<_, BTreeSet<_>>::new();
+        for full_name in top_level_types(old).difference(&kept) {
+            if let Some(&to) = arrivals.get(full_name) {
+                destinations.entry(to).or_default().insert(full_name.1.clone());
+            }
+        }
+        for (to, names) in destinations {
+            let earlier = successor.map_or_else(|| vec![old.clone()], |history| history.earlier.clone().into());
+            moves.push(TypeMove { to, from, earlier, names });
+        }
+    }
+    moves
+}

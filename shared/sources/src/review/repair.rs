@@ -1,0 +1,53 @@
+//! Earlier versions that are invalid. No registry has accepted them, and an old commit cannot be changed, so they must not
+//! fail the commit that repairs them.
+
+use super::history::History;
+use crate::text::{Import, LinkedSchema};
+use registrar_client::{Error, Reporter};
+use std::rc::Rc;
+
+/// Fails for an earlier version of `new` that no registry would have accepted.
+pub(super) fn check_valid(old: &LinkedSchema, new: &LinkedSchema) -> Result<(), Error> {
+    let schema = old.parsed()?;
+    // A text that was read without its imports has unknown types. Validating every unedited importer would double the work.
+    if old.is_of_file() && old.own.text != new.own.text {
+        schema.validate(false).map_err(|error| old.invalid(&error))?;
+    }
+    Ok(())
+}
+
+pub(super) fn has_valid_version(history: &History) -> bool {
+    history.earlier.iter().any(|old| check_valid(old, &history.new).is_ok())
+}
+
+/// Removes the invalid versions, each with a warning. One that only lacks a valid import is still compared, because Git may
+/// never have had that import, such as a generated file.
+pub(super) fn remove_invalid_versions(history: &mut History, reporter: &dyn Reporter) {
+    if history.is_unchanged && history.earlier.iter().all(|old| old.has_texts_of(&history.new)) {
+        return;
+    }
+    for old in std::mem::take(&mut history.earlier) {
+        let Err(failure) = check_valid(&old, &history.new) else {
+            history.earlier.push_back(old);
+            continue;
+        };
+        if old.own.text == history.new.own.text {
+            history.earlier.push_back(LinkedSchema::new(Rc::clone(&old.own), history.new.imports.to_vec()));
+        } else if let Some(completed) = complete_imports(&old, &history.new) {
+            reporter.warn(&format!("{failure}; it is compared with the present imports"));
+            history.earlier.push_back(completed);
+        } else {
+            reporter.warn(&format!("left out: {failure}"));
+        }
+    }
+}
+
+/// Links an old text with the imports of the new one, in their old versions if that is enough to make it valid.
+fn complete_imports(old: &LinkedSchema, new: &LinkedSchema) -> Option<LinkedSchema> {
+    let prefer_old =
+        |import: &Import| old.imports.iter().find(|known| known.name == import.name).unwrap_or(import).clone();
+    [new.imports.iter().map(prefer_old).collect(), new.imports.to_vec()]
+        .into_iter()
+        .map(|imports| LinkedSchema::new(Rc::clone(&old.own), imports).and_imports(&old.imports))
+        .find(|completed| check_valid(completed, new).is_ok())
+}
