@@ -7,7 +7,7 @@ use crate::pattern::Pattern;
 use crate::view::{Entry, View};
 use crate::violation::{Finding, Undecided, shortened};
 use registrar_formats::Budget;
-use registrar_formats::review::LintRule;
+use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
 use registrar_model::{ContentRule, ContentRuleType};
 use strum::VariantNames;
 
@@ -88,8 +88,9 @@ impl Check {
                 Self::Cel(CelRule::new(&expression, config.optional("message", "a text", text)?, budget)?)
             }
             ContentRuleType::Lint => {
-                let known = |names: &Vec<String>| names.iter().all(|name| LintRule::VARIANTS.contains(&&**name));
-                let kind = format!("a list in which each is {}", one_of(LintRule::VARIANTS));
+                let checks = [LintRule::VARIANTS, &[DATA_LOSS_RULE]].concat();
+                let known = |names: &Vec<String>| names.iter().all(|name| checks.contains(&&**name));
+                let kind = format!("a list in which each is {}", one_of(&checks));
                 let chosen = config.optional("checks", &kind, |value| texts(value).filter(known))?;
                 Self::Lint(
                     chosen.unwrap_or_else(|| LintRule::DEFAULTS.map(|rule| <&str>::from(rule).to_owned()).into()),

@@ -2,10 +2,10 @@
 
 use crate::cel_rule::CelScope;
 use crate::check::{self, Check};
+use crate::lint::{self, History};
 use crate::view::View;
 use crate::view_json;
-use crate::violation::{Finding, Undecided, Violation, shortened};
-use registrar_formats::review::{self, Lint, Outline};
+use crate::violation::{Finding, Undecided, Violation};
 use registrar_formats::{Budget, Schema, SchemaType};
 use registrar_model::{ContentRule, SchemaContent, Subject};
 use serde_json::Value;
@@ -16,8 +16,6 @@ const STACK_BYTES: usize = 64 << 20;
 const MAX_PLACES: usize = 20;
 /// Most steps for reading one rule.
 const READING_STEPS: u64 = 1_000_000;
-/// The steps for a type or field in the lint of one pair of versions.
-const LINT_STEPS: usize = 10;
 
 /// A schema that rules are applied to.
 #[derive(Clone, Copy, Debug)]
@@ -30,17 +28,6 @@ pub struct Trial<'a> {
     pub schema: &'a Schema,
     /// The earlier versions. Only rules of the type `Lint` look at them.
     pub history: &'a History,
-}
-
-/// The earlier versions of a subject.
-#[derive(Debug, Default)]
-pub struct History {
-    /// Their outlines, the oldest first.
-    pub outlines: Vec<Outline>,
-    /// Whether the caller may not read them, so that no message may quote them.
-    pub is_hidden: bool,
-    /// Why they are incomplete, if they are.
-    pub gap: Option<String>,
 }
 
 /// The result of [`judge`].
@@ -106,7 +93,7 @@ struct Parts<'a> {
 
 impl Parts<'_> {
     fn apply(&mut self, check: &Check, budget: &mut Budget) -> Result<Vec<Finding>, Undecided> {
-        let Trial { subject, content, history, .. } = self.trial;
+        let Trial { subject, content, schema, history } = self.trial;
         let whole = |is_broken: bool, message: String| Vec::from_iter(is_broken.then(|| Finding::whole(message)));
         Ok(match check {
             Check::MaxSize(most) => {
@@ -145,7 +132,7 @@ impl Parts<'_> {
                 };
                 Vec::from_iter(rule.apply(self.cel.insert(scope), budget)?)
             }
-            Check::Lint(chosen) => lint(chosen, history, &content.text, &self.view(budget)?.outline, budget)?,
+            Check::Lint(chosen) => lint::apply(chosen, history, schema, &self.view(budget)?.outline, budget)?,
         })
     }
 
@@ -168,36 +155,4 @@ impl Parts<'_> {
         };
         Ok(self.outline.insert(outline))
     }
-}
-
-fn lint(
-    chosen: &[String],
-    history: &History,
-    text: &str,
-    new: &Outline,
-    budget: &mut Budget,
-) -> Result<Vec<Finding>, Undecided> {
-    if let Some(gap) = &history.gap {
-        return Err(gap.clone().into());
-    }
-    // Each field gets its path, which repeats the name of its type.
-    let weight = |outline: &Outline| -> usize {
-        outline.types.iter().map(|one| (1 + one.fields.len()) * (LINT_STEPS + one.head.name.len() / 4)).sum()
-    };
-    let own = weight(new);
-    budget.spend(history.outlines.iter().map(|old| weight(old) + own).fold(own, usize::saturating_add))?;
-    let finding = |Lint { rule, path, message, earlier }| {
-        let name: &str = rule.into();
-        chosen.iter().any(|one| one == name).then(|| match earlier {
-            Some(_) if history.is_hidden => Finding::whole(format!("{name}; the details need readSubject")),
-            _ => Finding::at(&path, format!("{} ({name})", shortened(&message))),
-        })
-    };
-    let mut lints = review::lint(&history.outlines, new);
-    let ineffective: &str = review::LintRule::IneffectiveAttribute.into();
-    if new.schema_type == SchemaType::Avro && chosen.iter().any(|name| name == ineffective) {
-        budget.spend_reading(text.len())?;
-        lints.extend(review::ineffective_attributes(text, registrar_formats::MAX_DIFFERENCES));
-    }
-    Ok(lints.into_iter().filter_map(finding).collect())
 }

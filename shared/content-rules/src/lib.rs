@@ -5,7 +5,7 @@
 //!
 //! | to change | look in |
 //! |---|---|
-//! | a type of rule: its `config`, its demand | `check.rs`; `cel_rule.rs`, `json_schema/` |
+//! | a type of rule: its `config`, its demand | `check.rs`; `cel_rule.rs`, `lint.rs`, `json_schema/` |
 //! | what rules see of a schema | `view.rs`, and `view_json.rs` for CEL and JSON Schema |
 //! | the order of rules, and what follows if one has no verdict | `judge.rs` |
 //! | a preset | `presets.rs` |
@@ -16,12 +16,14 @@ mod check;
 mod config;
 mod json_schema;
 mod judge;
+mod lint;
 mod pattern;
 mod presets;
 mod view;
 mod view_json;
 mod violation;
 
-pub use judge::{History, Judged, Trial, judge, verify};
+pub use judge::{Judged, Trial, judge, verify};
+pub use lint::{EarlierVersion, History};
 pub use presets::{PRESETS, Preset};
 pub use violation::Violation;

@@ -67,8 +67,8 @@ impl EmbeddedMetrics {
 
 /// Returns how many of the first labels are always dimensions: a sum over their values would mean little.
 fn basic_labels(metric: Metric) -> usize {
-    use Metric::{Requests, Schemas, Subjects, TableUnits, Verdicts, Versions};
-    matches!(metric, Requests | Verdicts | TableUnits | Subjects | Versions | Schemas).into()
+    use Metric::{DataLossWarnings, Requests, Schemas, Subjects, TableUnits, Verdicts, Versions};
+    matches!(metric, Requests | Verdicts | DataLossWarnings | TableUnits | Subjects | Versions | Schemas).into()
 }
 
 fn unit(name: &str) -> &'static str {

@@ -17,6 +17,7 @@ pub enum Metric {
     Errors,
     Verdicts,
     ContentRuleOutcomes,
+    DataLossWarnings,
     StateChanges,
     Registrations,
     SchemaSize,
@@ -80,6 +81,12 @@ impl Metric {
                 "Verdicts of compatibility checks and registrations",
             ),
             Self::Errors => ("registrar_errors_total", Counter, &["code"], "Error responses, by their `error_code`"),
+            Self::DataLossWarnings => (
+                "registrar_data_loss_warnings_total",
+                Counter,
+                &["outcome"],
+                "New versions that are compatible but have a `loss` of data, or are `unchecked` for their size",
+            ),
             Self::ContentRuleOutcomes => (
                 "registrar_content_rule_outcomes_total",
                 Counter,

@@ -61,7 +61,7 @@ pub use request::{
     CheckOptions, IdQuery, LookupOptions, ReferenceRequest, RegisterOptions, RegisterPurpose, SchemaRequest,
     SchemasQuery, SubjectFilter, TagChanges, TagRequest, VersionFilter, VersionOptions,
 };
-pub use response::{ContextDescription, ListedSchema, Registered, SchemaById, Verdict, VersionedSchema};
+pub use response::{ContextDescription, ListedSchema, LossReport, Registered, SchemaById, Verdict, VersionedSchema};
 pub use response_cache::RecordedChecks;
 pub use scheduler::{LIGHT_BYTES, MODERATE_BYTES, Scheduler};
 pub use server_settings::{MAX_REFERENCES, Settings};

@@ -45,6 +45,19 @@ pub struct Registered {
     pub is_new: bool,
     /// Where the new version breaks content rules of severity WARN.
     pub warnings: Vec<String>,
+    /// The data that the new version loses or misreads, although it is compatible.
+    pub losses: Option<Box<LossReport>>,
+}
+
+/// The losses of a new version.
+#[derive(Clone, Debug, Default)]
+pub struct LossReport {
+    /// How many were found. Zero means that the search could not be completed.
+    pub count: usize,
+    /// The first ones, each with its field and both readings.
+    pub sentences: Vec<String>,
+    /// Whether the caller may read the earlier version, which the sentences quote.
+    pub is_readable: bool,
 }
 
 /// A schema in a list of all (rest-api.md §3.2 "List-schemas items").

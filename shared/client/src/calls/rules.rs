@@ -2,8 +2,10 @@
 
 use crate::Call;
 use crate::text::encoded;
-use http::Method;
+use http::header::WARNING;
+use http::{HeaderMap, Method};
 use registrar_api::{ContentRule, Validation};
+use registrar_formats::review::DATA_LOSS_RULE;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 use std::fmt::Display;
@@ -43,4 +45,13 @@ pub fn delete(name: &str) -> Call<IgnoredAny> {
 /// Tries a registration without making it.
 pub fn validate(subject: impl Display, body: Value) -> Call<Validation> {
     Call::new(Method::POST, format!("/subjects/{}/validate", encoded(subject)), Some(body))
+}
+
+/// Returns what the response to a registration or to its dry run says about lost data.
+#[doc(hidden)]
+pub fn loss_warning(headers: &HeaderMap) -> Option<&str> {
+    let values = headers.get_all(WARNING).iter().filter_map(|value| value.to_str().ok());
+    // Each warning has its text in quotes.
+    let mut texts = values.flat_map(|value| value.split('"').skip(1).step_by(2));
+    texts.find_map(|text| text.strip_prefix(DATA_LOSS_RULE)?.strip_prefix(": "))
 }

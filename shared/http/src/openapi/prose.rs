@@ -30,7 +30,7 @@ pub(super) const IF_NONE_MATCH: &str =
 pub(super) const NOT_MODIFIED: &str = "`If-None-Match` names the `ETag` that the response has now.";
 pub(super) const DEPRECATION: &str =
     "`@` and the second since 1970 at which the version stopped being enabled. Absent if it is enabled.";
-pub(super) const WARNING: &str = "Code 299, and whether the version is deprecated or disabled. A registration also warns of a missing envelope, and of Avro attributes without effect.";
+pub(super) const WARNING: &str = "Code 299, and whether the version is deprecated or disabled. A registration also warns of a missing envelope, of Avro attributes without effect, and of data that a new version loses.";
 pub(super) const ALLOW: &str = "The methods of the path.";
 
 pub(super) const LINK: &str =

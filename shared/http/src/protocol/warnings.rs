@@ -1,6 +1,7 @@
 //! The `Warning` header of a request that is probably a mistake, although Confluent's response does not say so.
 
-use registrar_formats::review::ineffective_attributes;
+use registrar_formats::review::{DATA_LOSS_RULE, ineffective_attributes};
+use registrar_registry::Registered;
 use registrar_text::shorten;
 use serde::de::IgnoredAny;
 
@@ -51,6 +52,32 @@ pub(crate) fn about_attributes(text: &str) -> Option<Box<str>> {
     let sentences: Vec<_> =
         found.iter().map(|one| format!("{}: {}", shorten(&one.path, MAX_PATH_CHARS), one.message)).collect();
     (!sentences.is_empty()).then(|| header(&sentences.join(". ")))
+}
+
+/// Returns the warning for a new version that loses or misreads data. Clients know it by the label before its colon.
+pub(crate) fn about_losses(registered: &Registered) -> Option<Box<str>> {
+    let report = registered.losses.as_ref()?;
+    if report.count == 0 {
+        return Some(header(&format!(
+            "{DATA_LOSS_RULE}-unchecked: The schema is too large for the server's search; run registrar check"
+        )));
+    }
+    let details = if !report.is_readable {
+        "This version can lose or misread data; the details need readSubject".to_owned()
+    } else if report.count > report.sentences.len() {
+        format!("{} registrar check lists all {}.", report.sentences.join(" "), report.count)
+    } else {
+        report.sentences.join(" ")
+    };
+    Some(header(&format!("{DATA_LOSS_RULE}: {}", details.replace('"', "'"))))
+}
+
+/// Joins two warnings into the value of one header.
+pub(crate) fn join(first: Option<Box<str>>, second: Option<Box<str>>) -> Option<Box<str>> {
+    match (first, second) {
+        (Some(first), Some(second)) => Some(format!("{first}, {second}").into()),
+        (first, second) => first.or(second),
+    }
 }
 
 fn header(text: &str) -> Box<str> {

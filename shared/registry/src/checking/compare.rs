@@ -1,5 +1,6 @@
 //! The comparison of two schemas by the rules of a configuration, and its messages (rest-api.md §6.8).
 
+use crate::schema::Form;
 use registrar_formats::{Budget, Difference, Exceeded, ProtobufRules, Schema, compatibility_within};
 use registrar_model::{Level, Policy, Version};
 
@@ -26,6 +27,16 @@ pub(crate) struct Conflict {
     pub(crate) advice: Option<String>,
     /// One sentence on the first cause.
     pub(crate) cause: Option<String>,
+    /// The newest version that was compared, so that the search for losses need not read it again.
+    pub(crate) compared: Option<Box<ComparedVersion>>,
+}
+
+/// An earlier version with the texts of its references.
+#[derive(Clone, Debug)]
+pub(crate) struct ComparedVersion {
+    pub(crate) form: Form,
+    /// Whether the caller may read all schemas that it refers to.
+    pub(crate) is_readable: bool,
 }
 
 impl Conflict {
@@ -67,7 +78,7 @@ impl Rules {
             if backward.is_empty() { (Direction::Forward, &forward) } else { (Direction::Backward, &backward) };
         let cause =
             (self.advice && !first.is_empty()).then(|| first_cause(new, old, direction, first, knows_cure)).flatten();
-        Ok(Conflict { messages, advice, cause })
+        Ok(Conflict { messages, advice, cause, compared: None })
     }
 
     fn differences(self, budget: &mut Budget, reader: &Schema, writer: &Schema) -> Result<Vec<Difference>, Exceeded> {

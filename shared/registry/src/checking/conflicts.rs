@@ -1,6 +1,6 @@
 //! The differences that keep a schema from following earlier versions (rest-api.md §6.8).
 
-use super::compare::{Conflict, Rules};
+use super::compare::{ComparedVersion, Conflict, Rules};
 use crate::protocol::EffectiveConfig;
 use crate::reading::{AT_A_TIME, no_content};
 use crate::schema::{Candidate, ReferenceCache};
@@ -67,6 +67,7 @@ impl Registry {
         let mut budget = Budget::new(self.settings.max_check_steps);
         let mut newest = earlier_versions.split_off(earlier_versions.len() - checked);
         newest.reverse();
+        let mut compared = None;
         let mut references = ReferenceCache::default();
         for group in newest.chunks_mut(PREFETCHED_VERSIONS) {
             self.prefetch_references(group, &mut references).await?;
@@ -80,11 +81,12 @@ impl Registry {
                     if !conflict.messages.is_empty() {
                         return Ok(conflict);
                     }
+                    compared = compared.or(conflict.compared);
                     row.content = None;
                 }
             }
         }
-        Ok(Conflict::default())
+        Ok(Conflict { compared, ..Conflict::default() })
     }
 
     async fn check_earlier_version(
@@ -105,12 +107,16 @@ impl Registry {
             return Ok(Conflict { messages, ..Conflict::default() });
         }
         let stored = self.stored_with(subject.context(), content, references).await?;
+        let finish = |conflict: Conflict| {
+            let compared = ComparedVersion { form: stored.form.clone(), is_readable: stored.is_readable };
+            Conflict { compared: Some(Box::new(compared)), ..conflict.shown_if(|| stored.is_readable) }
+        };
         let comparison = candidate.form.comparison(&stored.form, config.level, config.policy);
         if let Some(steps) = comparison.and_then(|key| self.schemas.compatible.get(&key)) {
             // Spent all the same, so that no answer depends on the cache.
             budget.spend_reading(stored.form.bytes())?;
             budget.spend(steps.try_into().unwrap_or(usize::MAX))?;
-            return Ok(Conflict::default());
+            return Ok(finish(Conflict::default()));
         }
         let old = stored.schema()?;
         budget.spend_reading(stored.form.bytes())?;
@@ -128,10 +134,10 @@ impl Registry {
             if let Some(key) = comparison.filter(|_| conflict.messages.is_empty()) {
                 self.schemas.compatible.insert(key, first.spent(), 0);
             }
-            return Ok(conflict.shown_if(|| stored.is_readable));
+            return Ok(finish(conflict));
         }
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
-        Ok(rules.compare(budget, &new, old)?.shown_if(|| stored.is_readable))
+        Ok(finish(rules.compare(budget, &new, old)?))
     }
 }

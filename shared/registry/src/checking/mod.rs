@@ -7,3 +7,4 @@ mod later;
 mod objections;
 
 pub(crate) use check::count_verdict;
+pub(crate) use compare::ComparedVersion;

@@ -4,9 +4,10 @@
 use crate::protocol::SubjectState;
 use crate::reading::AT_A_TIME;
 use crate::retry::Stop;
-use crate::schema::{Candidate, IncomingSchema};
+use crate::schema::{Candidate, IncomingSchema, ReferenceCache};
 use crate::{ContentRuleError, Registry, RegistryError};
-use registrar_content_rules::{History, Trial, Violation, judge};
+use registrar_content_rules::{EarlierVersion, History, Trial, Violation, judge};
+use registrar_formats::succession::{is_same_group, regards_disabled};
 use registrar_formats::{Budget, SchemaType, Strictness, review};
 use registrar_metrics::{Label, Metric};
 use registrar_model::{ContentRule, ContentRuleType, Severity};
@@ -67,22 +68,38 @@ impl Registry {
     /// The live versions of the candidate's language, at the moment of the head.
     async fn history(&self, state: &SubjectState, candidate: &Candidate) -> Result<History, Stop> {
         let context = state.subject.context();
-        let mut history = History { is_hidden: !self.sees(&state.subject), ..History::default() };
+        let config = self.config_for_registration(state);
+        let mut history = History {
+            level: config.level,
+            policy: config.policy,
+            is_hidden: !self.sees(&state.subject),
+            ..History::default()
+        };
         let mut budget = Budget::new(self.settings.max_check_steps);
+        let mut references = ReferenceCache::default();
         for rows in self.rows_at(state, false).await?.chunks_mut(AT_A_TIME) {
+            self.prefetch_references(rows, &mut references).await?;
             self.fill_contents(rows.iter_mut().map(|row| (context.clone(), row))).await?;
             for row in rows {
                 let content = row.content.take().ok_or(Stop::Overtaken)?;
                 if content.schema_type != candidate.content.schema_type {
                     continue;
                 }
-                let stored = self.stored(context, &content).await?;
+                let stored = self.stored_with(context, &content, &mut references).await?;
                 history.is_hidden |= !stored.is_readable;
                 if let Err(exceeded) = budget.spend(stored.form.bytes() * HISTORY_STEPS_PER_BYTE) {
                     let gap = format!("reading the earlier versions {exceeded} (REGISTRAR_MAX_CHECK_STEPS)");
                     return Ok(History { gap: Some(gap), ..History::default() });
                 }
                 self.admit(usize::try_from(budget.spent()).unwrap_or(usize::MAX) / HISTORY_STEPS_PER_BYTE).await;
+                let is_in_group = config.compatibility_group.as_ref().is_none_or(|group| {
+                    is_same_group(group, candidate.content.metadata.as_ref(), content.metadata.as_ref())
+                });
+                if is_in_group && (regards_disabled(config.level) || !row.state.is_disabled()) {
+                    let unparsed = stored.form.clone();
+                    let parse = Box::new(move || unparsed.detached_schema());
+                    history.versions.push(EarlierVersion { number: row.version, bytes: stored.form.bytes(), parse });
+                }
                 match review::outline(&stored.schema()?) {
                     Ok(outline) => history.outlines.push(outline),
                     Err(error) => history.gap = Some(format!("in version {}, {error}", row.version)),

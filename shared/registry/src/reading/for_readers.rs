@@ -31,9 +31,18 @@ impl Registry {
         self.cache_for_this_caller_only();
         self.settings.restrict(&mut request);
         match self.existing(subject, &request, options).await {
-            Ok(VersionedSchema { id, version, guid, content, ts, deleted, state, .. }) => {
-                Ok(Registered { id, version, guid, content, ts, deleted, state, is_new: false, warnings: Vec::new() })
-            }
+            Ok(VersionedSchema { id, version, guid, content, ts, deleted, state, .. }) => Ok(Registered {
+                id,
+                version,
+                guid,
+                content,
+                ts,
+                deleted,
+                state,
+                is_new: false,
+                warnings: Vec::new(),
+                losses: None,
+            }),
             Err(SubjectNotFound(_) | SchemaNotFound | InvalidSchema(_) | Disabled(_) | Aliased(_)) => {
                 Err(self.denial(Action::RegisterSchema, Some(Resource::Subject(subject))))
             }

@@ -160,6 +160,7 @@ impl Registry {
             state: found.state,
             is_new: false,
             warnings: Vec::new(),
+            losses: None,
         })
     }
 }

@@ -1,9 +1,10 @@
 //! Registering a schema, from the request to the answer (rest-api.md §6.1).
 
 use super::claims::Claims;
+use super::losses::record_losses;
 use super::prepared_schema::{PreparedSchema, check_mode};
 use super::registration::Registration;
-use crate::checking::count_verdict;
+use crate::checking::{ComparedVersion, count_verdict};
 use crate::protocol::SubjectState;
 use crate::retry::{Stop, confirm};
 use crate::schema::{ContentRead, Normalize};
@@ -181,9 +182,10 @@ impl Registry {
         }
         let warnings = Box::pin(self.check_content(&registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
-        self.check_compatible(&registration, std::mem::take(&mut evidence.earlier_versions)).await?;
+        let compared = self.check_compatible(&registration, std::mem::take(&mut evidence.earlier_versions)).await?;
         registration.check_version()?;
         self.check_approval(&registration.state.subject)?;
+        let losses = compared.and_then(|earlier| self.find_losses(&registration, &earlier));
         let answer = |id| {
             let answer = registration.answer(id, registration.version)?;
             Ok::<_, RegistryError>(Registered { is_new: true, warnings: warnings.clone(), ..answer })
@@ -193,26 +195,31 @@ impl Registry {
             Box::pin(self.dry_run_commit(&registration, &evidence)).await?;
         }
         let id = if registration.options.purpose.commits() {
-            Box::pin(self.commit_registration(&registration, evidence)).await?
+            let id = Box::pin(self.commit_registration(&registration, evidence)).await?;
+            if let Some(report) = &losses {
+                record_losses(&registration.state.subject, registration.version, report);
+            }
+            id
         } else {
             // A dry run gives out no id.
             evidence.ids.current().unwrap_or(SchemaId::MAX)
         };
-        Ok(answer(id)?)
+        Ok(Registered { losses, ..answer(id)? })
     }
 
+    /// Returns the newest version that was compared.
     async fn check_compatible(
         &self,
         registration: &Registration<'_>,
         earlier_versions: Vec<VersionRow>,
-    ) -> Result<(), Stop> {
+    ) -> Result<Option<Box<ComparedVersion>>, Stop> {
         if !registration.compares {
-            return Ok(());
+            return Ok(None);
         }
         let Registration { state, candidate, config, incoming, .. } = registration;
         let conflict = self.incompatibilities(&state.subject, candidate, earlier_versions, config).await?;
         if conflict.messages.is_empty() {
-            return Ok(());
+            return Ok(conflict.compared);
         }
         self.confirm_unchanged(state).await?;
         self.confirm_latest(&incoming.resolved).await?;

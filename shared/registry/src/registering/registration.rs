@@ -109,6 +109,16 @@ impl Registration<'_> {
 }
 
 impl Registry {
+    /// Returns the subject's configuration, with the settings that a dry run announces.
+    pub(crate) fn config_for_registration(&self, state: &SubjectState) -> EffectiveConfig {
+        let mut config = state.effective(&self.settings);
+        if let Some(pending) = &self.pending {
+            config.level = pending.level.unwrap_or(config.level);
+            config.policy = pending.policy.unwrap_or(config.policy);
+        }
+        config
+    }
+
     /// Makes the registration of a content that was not found, from the first read.
     pub(super) async fn begin<'a>(
         &self,
@@ -121,11 +131,7 @@ impl Registry {
     ) -> Result<Registration<'a>, RegistryError> {
         let incoming = &prepared.incoming;
         let ContentRead { state, candidate: looked_up, mut lookup } = read;
-        let mut config = state.effective(&self.settings);
-        if let Some(pending) = &self.pending {
-            config.level = pending.level.unwrap_or(config.level);
-            config.policy = pending.policy.unwrap_or(config.policy);
-        }
+        let config = self.config_for_registration(&state);
         let imports = state.mode().takes_ids();
         let as_new = request.id.is_none() && !imports && config.validate_new_schemas;
         let targets = incoming.resolved.targets(as_new).map_err(|details| incoming.unparsable(details))?;

@@ -80,6 +80,7 @@ impl Candidate {
             state,
             is_new: false,
             warnings: Vec::new(),
+            losses: None,
         })
     }
 

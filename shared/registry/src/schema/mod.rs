@@ -14,7 +14,7 @@ mod stored;
 mod validation;
 mod without_features;
 
-pub(crate) use cache::SchemaCache;
+pub(crate) use cache::{Form, SchemaCache};
 pub(crate) use candidate::{Candidate, Contract, Numbering};
 pub(crate) use content_read::{ContentRead, Normalize};
 pub(crate) use find::{Among, FoundVersion, Wanted};

@@ -6,7 +6,7 @@ use super::reference_cache::ReferenceCache;
 use crate::error::Posted;
 use crate::{Forbidden, Registry, RegistryError};
 use registrar_access::Action;
-use registrar_formats::{Schema, Strictness};
+use registrar_formats::{Schema, SchemaError, Strictness};
 use registrar_model::{ContextName, SchemaContent, Subject};
 use std::sync::Arc;
 
@@ -46,6 +46,13 @@ impl Registry {
         self.admit_content(content, texts.iter().map(|other| other.text.len()).sum::<usize>()).await;
         let source = Source::new(content.clone(), texts, Arc::clone(&self.schemas));
         Ok(Stored { is_readable, context, content, form: Form::new(&source, Strictness::Existing) })
+    }
+}
+
+impl Form {
+    /// Returns the parsed schema without keeping it in this form, so that many forms can be held at once.
+    pub(crate) fn detached_schema(&self) -> Result<Schema, SchemaError> {
+        self.clone().tree_to_compare()
     }
 }
 

@@ -9,6 +9,7 @@ use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{FORCE_REGISTER, NORMALIZE, Parameter};
 use crate::protocol::read::Mismatch;
 use crate::protocol::shape::Shape::{Flag, List, Named, Text};
+use crate::protocol::warnings;
 use crate::service::call::{Answer, Answered, Call, json};
 use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
@@ -209,7 +210,10 @@ async fn validate(call: Call) -> Answer {
     let pending = pending.unwrap_or_default();
     let compares = !force && !pending.force;
     let validation = call.registry().validate_after(pending, &subject, request, options).await?;
-    json(&api::Validation { used_pending, ..show_validation(validation, compares, |failure| call.refusal(failure)) })
+    let warning = validation.outcome.as_ref().ok().and_then(warnings::about_losses);
+    let body =
+        api::Validation { used_pending, ..show_validation(validation, compares, |failure| call.refusal(failure)) };
+    Ok(Answered { warning, ..json(&body)? })
 }
 
 pub(crate) static NO_DRY_RUN: Parameter = Parameter {

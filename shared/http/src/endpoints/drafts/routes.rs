@@ -9,6 +9,7 @@ use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
 use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{CURSOR, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, SUBJECT_PREFIX};
 use crate::protocol::shape::Shape::{Integer, List, Named};
+use crate::protocol::warnings;
 use crate::service::call::{Answer, Answered, Call, json, json_page};
 use crate::service::route::{About, Route, Success};
 use crate::service::rule::Rule;
@@ -180,7 +181,8 @@ async fn approve(call: Call) -> Answer {
         ..RegisterOptions::default()
     };
     let registered = call.registry().approve_draft(&call.subject(), number(&call)?, &options).await?;
-    Ok(json(&show_registered(&registered))?.about(registered.version, registered.state))
+    let warning = warnings::about_losses(&registered);
+    Ok(Answered { warning, ..json(&show_registered(&registered))? }.about(registered.version, registered.state))
 }
 
 fn number(call: &Call) -> Result<DraftNumber, Failure> {

@@ -110,6 +110,7 @@ async fn register(call: Call) -> Answer {
         Some(text) if registered.content.schema_type == SchemaType::Avro => warnings::about_attributes(&text),
         Some(_) => None,
     };
+    let warning = warnings::join(warning, warnings::about_losses(&registered));
     Ok(Answered { warning, ..json(&show_registered(&registered))? }
         .about(registered.version, registered.state)
         .using_id(call.subject().context(), registered.id))
@@ -266,5 +267,5 @@ async fn tag(call: Call) -> Answer {
     refuse_dry_run(&call)?;
     let request = call.read("tagSchema.request", tags::request)?;
     let registered = call.registry().tag_version(&call.subject(), call.version()?, request).await?;
-    json(&show_registered(&registered))
+    Ok(Answered { warning: warnings::about_losses(&registered), ..json(&show_registered(&registered))? })
 }

@@ -165,6 +165,7 @@ fn registrations() {
         state: registrar_model::DatedState::Enabled,
         is_new: false,
         warnings: Vec::new(),
+        losses: None,
     };
     check(
         show_registered(&registered),

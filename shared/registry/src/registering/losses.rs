@@ -1,0 +1,55 @@
+//! What an accepted version does to the records of the version before it (`docs/guides/data-loss.md`).
+//!
+//! The search uses the version that the compatibility check has read, so it makes no table call. It has a budget of its own, so no
+//! verdict depends on it.
+
+use super::registration::Registration;
+use crate::checking::ComparedVersion;
+use crate::{LossReport, Registry};
+use registrar_formats::Budget;
+use registrar_formats::review::{ADVICE_STEPS, losses};
+use registrar_metrics::{Label, Metric};
+use registrar_model::{Subject, Version};
+
+/// Gateways limit the size of headers, so only the first losses are described.
+const MAX_DESCRIBED: usize = 3;
+const MAX_SENTENCE_CHARS: usize = 400;
+
+impl Registry {
+    /// Returns `None` for a version that loses nothing.
+    pub(super) fn find_losses(
+        &self,
+        registration: &Registration<'_>,
+        earlier: &ComparedVersion,
+    ) -> Option<Box<LossReport>> {
+        let Registration { state, candidate, config, .. } = registration;
+        let mut report = LossReport::default();
+        let mut budget = Budget::new(ADVICE_STEPS);
+        if budget.spend_reading(candidate.content.text.len()).is_ok()
+            && let (Ok(new), Ok(old)) = (candidate.schema(), earlier.form.detached_schema())
+        {
+            let losses = losses((new, &[]), &[(&old, &[])], config.level, config.policy, &mut budget);
+            if losses.found.is_empty() && losses.exceeded.is_none() {
+                return None;
+            }
+            let described = losses.found.iter().take(MAX_DESCRIBED);
+            report.sentences =
+                described.map(|loss| loss.cause.sentence.chars().take(MAX_SENTENCE_CHARS).collect()).collect();
+            report.count = losses.found.len();
+        }
+        report.is_readable = earlier.is_readable && self.sees(&state.subject);
+        Some(Box::new(report))
+    }
+}
+
+/// Logs and counts the losses of a version that is committed, since producers ignore the header that reports them.
+pub(super) fn record_losses(subject: &Subject, version: Version, report: &LossReport) {
+    if report.count == 0 {
+        tracing::warn!(%subject, %version, "a new version is too large to check for data loss");
+        Metric::DataLossWarnings.count(&[Label::Name("unchecked")]);
+    } else {
+        let details = report.sentences.join(" ");
+        tracing::warn!(%subject, %version, losses = report.count, details, "a new version can lose or misread data");
+        Metric::DataLossWarnings.count(&[Label::Name("loss")]);
+    }
+}
