@@ -6,7 +6,7 @@ use crate::error::PageError;
 use crate::html::cut;
 use crate::page::Page;
 use registrar_explain::{Advised, Explainer, Explanation, Safety, UpgradeOrder, Version};
-use registrar_formats::review::{Cause, Direction};
+use registrar_formats::review::{Cause, Direction, LossKind, drift};
 use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
 use registrar_formats::{Budget, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, compatibility_within};
 use registrar_model::{Level, Metadata, Policy};
@@ -84,8 +84,13 @@ pub(crate) struct Comparison {
     pub(crate) reserved: Vec<String>,
     /// In each direction, those of the newest version that has any.
     obstacles: Vec<Obstacles>,
-    /// The first changes since the newest version that pass although they lose values.
-    pub(crate) losses: Vec<Explanation>,
+    /// The first changes that pass although they lose values, in both directions.
+    losses: Vec<Explanation>,
+    /// The newest version that was compared. What it already does to older versions is not the fault of the new one.
+    latest: Option<Version>,
+    drift_budget: Budget,
+    /// Whether the search for losses against older versions has run out of steps.
+    pub(crate) is_drift_incomplete: bool,
     safety: Safety,
     explainer: Explainer,
     /// Why the comparison ended before it had a verdict.
@@ -99,6 +104,7 @@ impl Comparison {
         let api = page.api;
         api.visit.admit(usize::MAX).await;
         let mut comparison = Self { explainer: Explainer::new(&page.examples), ..Self::default() };
+        comparison.explainer.set_policy(rules.policy);
         let mut budget = Budget::new(api.visit.settings().max_check_steps);
         let (mut read, mut newest_metadata) = (0, None);
         let unread = Unread::of(summary, level);
@@ -159,6 +165,35 @@ impl Comparison {
         Ok(())
     }
 
+    /// Adds the losses that `new` introduces for a version before the latest.
+    fn add_drift(&mut self, new: &Version, old: &Version, policy: Policy) {
+        let Some(latest) = &self.latest else { return };
+        let earlier = [(&old.schema, &[][..]), (&latest.schema, &[][..])];
+        let losses = drift((&new.schema, &[]), &earlier, Level::FullTransitive, policy, &mut self.drift_budget);
+        self.is_drift_incomplete |= losses.exceeded.is_some();
+        for loss in losses.found {
+            self.safety.regard_loss(&loss.cause, loss.direction);
+            if self.losses.len() < MOST_DESCRIBED && self.losses.iter().all(|known| known.cause.name != loss.cause.name)
+            {
+                self.losses.push(Explanation { cause: loss.cause, direction: loss.direction, example: None });
+            }
+        }
+    }
+
+    /// Returns the losses to warn of under a level. Old records stay in a topic, so their losses count at every level.
+    pub(crate) fn losses(&self, level: Level) -> impl Iterator<Item = &Explanation> {
+        self.losses.iter().filter(move |loss| loss.direction == Direction::Backward || level.checks_forward())
+    }
+
+    /// Returns a loss that contradicts what a level promises.
+    pub(crate) fn loss_despite(&self, level: Level) -> Option<&Explanation> {
+        self.losses.iter().find(|loss| match loss.cause.loss_kind() {
+            Some(LossKind::NumberNotReserved) => false,
+            Some(LossKind::RenamedWithoutAlias) => level != Level::None,
+            _ => loss.direction.arrange(level.checks_backward(), level.checks_forward()).0,
+        })
+    }
+
     /// Says at each obstacle what the best edit does about it.
     pub(crate) fn name_remedies(&mut self, advice: &Advised) {
         for obstacle in self.obstacles.iter_mut().flat_map(|all| &mut all.first) {
@@ -170,7 +205,11 @@ impl Comparison {
 
     /// `None` unless all versions that count were compared.
     pub(crate) fn order(&self) -> Option<UpgradeOrder> {
-        if self.cut.is_some() || self.compared.is_empty() { None } else { self.safety.order() }
+        if self.cut.is_some() || self.is_drift_incomplete || self.compared.is_empty() {
+            None
+        } else {
+            self.safety.order()
+        }
     }
 
     pub(crate) fn verdict(&self, level: Level) -> Verdict<'_> {
@@ -234,11 +273,11 @@ async fn obstacles(
             compatibility_within(budget, rules.policy, api.visit.settings().protobuf_rules, reader, writer);
         let differences = differences.map_err(PageError::unfit)?;
         let mut explained = comparison.explainer.explain(new, &old, direction, &differences);
-        comparison.safety.regard((new, &old), direction, (rules.policy, &explained), &comparison.explainer);
-        let count = explained.breaks.len();
-        if !comparison.compared.is_empty() || direction == Direction::Forward {
+        if !comparison.compared.is_empty() {
             explained.losses.clear();
         }
+        comparison.safety.regard((new, &old), direction, (rules.policy, &explained), &comparison.explainer);
+        let count = explained.breaks.len();
         for shown in [&mut explained.breaks, &mut explained.losses] {
             shown.truncate(MOST_DESCRIBED);
             comparison.explainer.examples.illustrate(new, &old, shown);
@@ -252,6 +291,11 @@ async fn obstacles(
             count,
             may_be_more: differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES,
         }));
+    }
+    if comparison.compared.is_empty() {
+        comparison.latest = Some(old);
+    } else {
+        comparison.add_drift(new, &old, rules.policy);
     }
     Ok(found)
 }

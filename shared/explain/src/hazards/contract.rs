@@ -1,5 +1,6 @@
 //! A version as a serializer gets it: the schema with its metadata and rules.
 
+use crate::explanation::Version;
 use registrar_api as api;
 use registrar_formats::{NamedText, Schema};
 use registrar_model::{EnableAt, JavaString, Metadata, Rule, RuleKind, RuleMode, RuleSet};
@@ -26,6 +27,12 @@ pub struct Rules {
     pub metadata: Option<Metadata>,
     /// In a request, `None` inherits those of the latest version.
     pub rule_set: Option<RuleSet>,
+}
+
+impl<'a> From<&'a Version> for Contract<'a> {
+    fn from(version: &'a Version) -> Self {
+        Self::new(&version.schema, &version.references)
+    }
 }
 
 impl<'a> Contract<'a> {

@@ -82,6 +82,16 @@ impl<'a> Api<'a> {
         self.call(call.read_as()).await
     }
 
+    /// As [`Api::fetch`] for a registration or its dry run, with the registry's warning of lost data.
+    pub(crate) async fn fetch_with_loss<T: DeserializeOwned>(
+        self,
+        call: Call<T>,
+    ) -> Result<(T, Option<String>), PageError> {
+        let response = self.respond(&call).await?;
+        let loss = calls::rules::loss_warning(response.headers()).map(str::to_owned);
+        Ok((self.read(&call, &response)?, loss))
+    }
+
     pub(crate) async fn list<T: DeserializeOwned>(self, call: Call<Vec<impl Sized>>) -> Result<Listed<T>, PageError> {
         let answer = self.respond(&call).await?;
         self.listed(call, &answer)

@@ -16,6 +16,7 @@ use strum::{EnumString, IntoStaticStr};
 #[strum(serialize_all = "kebab-case")]
 pub(crate) enum Done {
     Registered,
+    RegisteredWithLoss,
     Proposed,
     Discarded,
     Deleted,
@@ -37,6 +38,7 @@ impl Render for Done {
     fn render(&self) -> Markup {
         let text = match self {
             Self::Registered => "The schema is registered.",
+            Self::RegisteredWithLoss => "The schema is registered, but it can lose or misread data.",
             Self::Proposed => "The draft waits for approval.",
             Self::Discarded => "The draft is discarded.",
             Self::Deleted => "Soft-deleted. Records with its id can still be read, and it can be restored.",
@@ -46,8 +48,9 @@ impl Render for Done {
             Self::Saved => "Saved.",
             Self::SignedOut => "You are signed out.",
         };
+        let tone = if matches!(self, Self::RegisteredWithLoss) { "warn" } else { "good" };
         html! {
-            p.notice.good role="status" { (text) }
+            p.notice.(tone) role="status" { (text) }
         }
     }
 }

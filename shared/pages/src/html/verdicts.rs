@@ -56,6 +56,16 @@ pub(crate) fn row(
     ]
 }
 
+/// The colour of a notice that the registry would accept a schema.
+pub(crate) fn tone_of_acceptance(loss: Option<&str>) -> &'static str {
+    if loss.is_some() { "warn" } else { "good" }
+}
+
+/// Continues that notice with the registry's warning of lost data.
+pub(crate) fn loss_warning(loss: Option<&str>) -> Markup {
+    html! { @if let Some(loss) = loss { " However, it can lose or misread data: " samp { (cut::line(loss)) } } }
+}
+
 /// The registry's messages, a paragraph for each.
 pub(crate) fn messages(page: &Page<'_>, texts: &[String]) -> Markup {
     let paragraph = |text: &String| {
@@ -86,7 +96,10 @@ fn promise(page: &Page<'_>, subject: &Subject, comparison: &Comparison, level: L
     html! {
         @if comparison.compared.is_empty() { "No version is compared." } @else {
             @if !comparison.skipped.is_empty() { "Compared with " (versions(page, subject, &comparison.compared)) ". " }
-            (promise)
+            @if let Some(loss) = comparison.loss_despite(level) {
+                "The level accepts it, but some values may not be read as they were written: "
+                samp { (cut::line(&loss.cause.sentence)) }
+            } @else { (promise) }
         }
     }
 }

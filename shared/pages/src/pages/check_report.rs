@@ -24,7 +24,7 @@ pub(crate) async fn of(page: &Page<'_>, posted: &Posted, is_refused: bool) -> Re
     let Ok(subject) = page.fields.subject() else { return only_parsed(page, posted).await };
     let call =
         calls::rules::validate(name_of(&subject), posted.body(page)?).flag("normalize", posted.normalizes(page).await?);
-    let validation: Validation = page.api.through_alias().fetch(call).await?;
+    let (validation, loss) = page.api.through_alias().fetch_with_loss(call).await?;
     let summary = permitted(found(page.api.through_alias().summary(&subject).await))?.flatten();
     let Details { causes, changes } = match &summary {
         Some(summary) if !is_unparsed(&validation) => match details(page, posted, summary, &validation).await {
@@ -34,7 +34,7 @@ pub(crate) async fn of(page: &Page<'_>, posted: &Posted, is_refused: bool) -> Re
         _ => Details::default(),
     };
     Ok(html! {
-        @if !is_refused { (verdict(page, summary.as_ref().map_or(&subject, |summary| &summary.subject), &validation)) }
+        @if !is_refused { (verdict(page, summary.as_ref().map_or(&subject, |summary| &summary.subject), &validation, loss.as_deref())) }
         @if !causes.0.is_empty() { (causes) h2 { "Steps of the check" } }
         (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &validation)))
         (changes)
@@ -61,9 +61,9 @@ fn is_unparsed(validation: &Validation) -> bool {
     validation.error_code == Some(ErrorCode::InvalidSchema.number())
 }
 
-fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation) -> Markup {
+fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation, loss: Option<&str>) -> Markup {
     html! {
-        p.notice.(if validation.is_valid { "good" } else { "bad" }) role="status" {
+        p.notice.(if validation.is_valid { verdicts::tone_of_acceptance(loss) } else { "bad" }) role="status" {
             @match (validation.is_valid, validation.is_new, validation.version) {
                 (false, ..) => {
                     strong { "It would be refused." }
@@ -84,6 +84,7 @@ fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation) -> Marku
                     strong { "It would be accepted." }
                 }
             }
+            (verdicts::loss_warning(loss))
         }
     }
 }

@@ -180,6 +180,7 @@ async fn by_level(page: &Page<'_>, question: Question<'_>) -> Result<Markup, Pag
     let in_force = question.summary.compatibility_level.as_deref().and_then(Level::parse);
     let row = |level| verdicts::row(page, &question.summary.subject, of_level(level), (level, Some(level) == in_force));
     let others = Level::ALL.iter().copied().filter(|level| Some(*level) != in_force);
+    let shown_level = in_force.unwrap_or(Level::Backward);
     let headings = ["Level", "Verdict", "Reason"];
     Ok(html! {
         @if let Some(level) = in_force {
@@ -195,6 +196,6 @@ async fn by_level(page: &Page<'_>, question: Question<'_>) -> Result<Markup, Pag
                 "Content rules are applied only on the Check page."
             }
         }
-        (explained::losses(page, &with_one))
+        (explained::losses(page, of_level(shown_level), shown_level))
     })
 }

@@ -1,19 +1,18 @@
 //! Drafts: the reviewer's list, the list on the page of a subject, and the page that approves or discards one (`docs/guides/drafts.md`).
 
-use super::{difference, explained};
+use super::{difference, explained, register};
 use crate::address::{Address, PageName};
-use crate::api::answers::{Content, Draft, Validation};
+use crate::api::answers::{Content, Draft};
 use crate::api::{Listed, found, name_of, permitted};
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, hidden, post};
 use crate::html::cut::Fitting;
 use crate::html::notice::{Done, part};
 use crate::html::time::instant;
-use crate::html::{code, command, cut, links};
+use crate::html::{code, command, cut, links, verdicts};
 use crate::page::{Answer, Page};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
-use registrar_api::RegisterSchemaResponse;
 use registrar_client::{Transport, calls};
 use registrar_model::Subject;
 use serde_json::json;
@@ -175,7 +174,7 @@ async fn verdict(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
         "ruleSet": content.rule_set,
         "pending": {"permittedWriter": true},
     });
-    let result: Validation = page.api.fetch(calls::rules::validate(name_of(subject), body)).await?;
+    let (result, loss) = page.api.fetch_with_loss(calls::rules::validate(name_of(subject), body)).await?;
     // The registry treats a reference that the visitor may not read as missing.
     if !result.is_valid
         && page
@@ -190,7 +189,10 @@ async fn verdict(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
     }
     Ok(html! {
         @if result.is_valid {
-            p.notice.good { "The registry would accept this draft." }
+            p.notice.(verdicts::tone_of_acceptance(loss.as_deref())) {
+                "The registry would accept this draft."
+                (verdicts::loss_warning(loss.as_deref()))
+            }
         } @else if result.is_compatible == Some(false) {
             p.notice.bad { "The registry would refuse this draft, because it is incompatible." }
         } @else {
@@ -218,10 +220,7 @@ async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
 pub(crate) async fn change(page: &Page<'_>) -> Answer {
     let (subject, number) = (page.fields.subject()?, page.fields.needed("draft")?);
     let done = if page.fields.flag("approve") {
-        let approved =
-            page.api.fetch::<RegisterSchemaResponse<'_>>(calls::drafts::approve(name_of(&subject), number)).await;
-        let version = page.to(PageName::Version).with("subject", &subject);
-        approved.map(|registered| Done::Registered.at(version.with_some("version", registered.version)))
+        register::make_version(page, page.api, &subject, calls::drafts::approve(name_of(&subject), number)).await
     } else {
         let discarded = page.api.change(calls::drafts::discard(name_of(&subject), number)).await;
         discarded.map(|()| Done::Discarded.at(page.to_subject(&subject)))

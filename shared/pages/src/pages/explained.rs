@@ -6,24 +6,26 @@ use crate::api::answers::{Content, Summary};
 use crate::api::name_of;
 use crate::comparison::{CheckRules, Comparison, Question, Verdict};
 use crate::error::PageError;
+use crate::html::notice::part;
 use crate::html::{changes, code, cut, diff, verdicts};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_api::SchemaReference;
 use registrar_client::calls;
+use registrar_explain::hazards::{Contract, Rules, find_hazards};
 use registrar_explain::{
     Advice, Advised, Explanation, Fix, Objection, Rename, SettingPlace, Situation, Version, affected, for_caller,
     with_line_breaks,
 };
 use registrar_formats::Budget;
 use registrar_model::{Level, Subject};
-use serde_json::json;
+use serde_json::{Value, json};
 
 /// A fix is proven against all versions that the level regards. They are held at once, so it takes no more steps to read them.
 const ADVICE_STEPS: u64 = 500_000;
 const MAX_VERSIONS: usize = 100;
 
-/// Empty where this page cannot tell which versions the registry compares. A registration completes the metadata, so the group
+/// Has only hazards where this page cannot tell which versions the registry compares. A registration completes the metadata, so the group
 /// and the reserved fields of the schema are not known here. The registry's messages regard both.
 pub(super) async fn changes(
     page: &Page<'_>,
@@ -34,8 +36,9 @@ pub(super) async fn changes(
     let config = difference::config(page, &summary.subject).await?.unwrap_or_default();
     let rules = CheckRules { validates_fields: false, ..difference::rules(page, &config) };
     let level = config["compatibilityLevel"].as_str().and_then(Level::parse);
+    let hazards = part(hazards(page, summary, content, schema, &config).await)?;
     let (Some(level), Some(&follows), None) = (level, summary.versions.last(), rules.group) else {
-        return Ok(Markup::default());
+        return Ok(hazards);
     };
     let question = Question { schema, metadata: None, summary, follows, rules };
     let mut comparison = Comparison::of(page, question, level).await?;
@@ -47,7 +50,8 @@ pub(super) async fn changes(
             h2 { "Why " (level.name()) " refuses it" }
             (changes::obstacles(page, &summary.subject, &obstacles))
         }
-        (losses(page, &comparison))
+        (losses(page, &comparison, level))
+        (hazards)
         @if let Some(fix) = advice.fix() { (suggested(page, content, fix)) }
         @if !others.is_empty() {
             h2 { "What else you can do" }
@@ -77,8 +81,37 @@ fn suggested(page: &Page<'_>, content: &Content, fix: &Fix) -> Markup {
     }
 }
 
-pub(super) fn losses(page: &Page<'_>, comparison: &Comparison) -> Markup {
-    section(page, "Values that are lost", &comparison.losses.iter().flat_map(Explanation::lines).collect::<Vec<_>>())
+pub(super) fn losses(page: &Page<'_>, comparison: &Comparison, level: Level) -> Markup {
+    let mut lines: Vec<_> = comparison.losses(level).flat_map(Explanation::lines).collect();
+    if comparison.is_drift_incomplete {
+        lines.push("This page cannot search all older versions for losses; run registrar check.".to_owned());
+    }
+    section(page, "Values that are lost", &lines)
+}
+
+/// Tags and rules that do not fit the schema, and the risks for its topic.
+async fn hazards(
+    page: &Page<'_>,
+    summary: &Summary,
+    content: &Content,
+    schema: &Version,
+    config: &Value,
+) -> Result<Markup, PageError> {
+    let Some(latest) = summary.latest_version else { return Ok(Markup::default()) };
+    let subject = &summary.subject;
+    let rules_of = |content: &Content| {
+        Rules::from_json(&json!({"metadata": content.metadata, "ruleSet": content.rule_set})).map_err(PageError::unfit)
+    };
+    let latest = page.api.version(subject, latest).await?;
+    let old_schema = page.api.comparable(subject.context(), &latest.content).await?;
+    let old_rules = rules_of(&latest.content)?;
+    let new_rules = rules_of(content)?.effective(Some(&old_rules), config).map_err(PageError::unfit)?;
+    let old = Contract::from(&old_schema).with_rules(&old_rules);
+    let new = Contract::from(schema).with_rules(&new_rules);
+    page.visit.admit(usize::MAX).await;
+    let lines: Vec<_> =
+        find_hazards(Some(subject.name()), Some(old), new).into_iter().map(|hazard| hazard.message).collect();
+    Ok(section(page, "Warnings", &lines))
 }
 
 pub(super) async fn affected(page: &Page<'_>, subject: &Subject, schema: &Version) -> Result<Markup, PageError> {
@@ -96,7 +129,7 @@ async fn advice(
     content: &Content,
     comparison: &Comparison,
 ) -> Result<Advised, PageError> {
-    if comparison.losses.is_empty() && !matches!(comparison.verdict(level), Verdict::Incompatible(_)) {
+    if comparison.losses(level).next().is_none() && !matches!(comparison.verdict(level), Verdict::Incompatible(_)) {
         return Ok(Advised::default());
     }
     let (subject, mut budget, mut earlier) = (&question.summary.subject, Budget::new(ADVICE_STEPS), Vec::new());

@@ -4,11 +4,12 @@ use super::posted::Posted;
 use super::{check, check_report};
 use crate::address::PageName;
 use crate::api::answers::Draft;
-use crate::api::name_of;
+use crate::api::{Api, name_of};
 use crate::html::notice::Done;
 use crate::page::{Answer, Page};
 use registrar_api::RegisterSchemaResponse;
-use registrar_client::calls;
+use registrar_client::{Call, calls};
+use registrar_model::Subject;
 
 pub(crate) async fn change(page: &Page<'_>) -> Answer {
     let posted = Posted::read(page).await?;
@@ -31,7 +32,21 @@ async fn store(page: &Page<'_>, posted: &Posted) -> Answer {
         );
     }
     let call = calls::register(name_of(&subject), body).flag("normalize", posted.normalizes(page).await?);
-    let registered: RegisterSchemaResponse<'_> = page.api.through_alias().fetch(call).await?;
+    make_version(page, page.api.through_alias(), &subject, call).await
+}
+
+/// Makes a registration or an approval, and shows the version. One that loses data is shown beside the version before it.
+pub(super) async fn make_version(
+    page: &Page<'_>,
+    api: Api<'_>,
+    subject: &Subject,
+    call: Call<RegisterSchemaResponse<'static>>,
+) -> Answer {
+    let (registered, loss) = api.fetch_with_loss(call).await?;
+    if loss.is_some() {
+        let difference = page.to(PageName::Difference).with("subject", subject).with_some("new", registered.version);
+        return Ok(Done::RegisteredWithLoss.at(difference));
+    }
     Ok(Done::Registered
-        .at(page.to(PageName::Version).with("subject", &subject).with_some("version", registered.version)))
+        .at(page.to(PageName::Version).with("subject", subject).with_some("version", registered.version)))
 }
