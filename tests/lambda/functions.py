@@ -52,6 +52,20 @@ def a_replica_writes_nothing():
         checks.equal(set(engine.calls), READS, "the table gets no write, not even the layout")
 
 
+def a_loss_is_logged_and_the_preset_refuses_it():
+    before, after = ({"schema": json.dumps({"type": "long", "logicalType": "timestamp-" + unit})} for unit in ("millis", "micros"))
+    with Engine() as engine, tempfile.TemporaryFile() as log:
+        create_table(engine, "losses")
+        with Function(WRITE, engine, "losses", OPEN, log=log) as function:
+            function.invoke("POST", "/config/validation/rules", {"preset": "evolution-lint", "subjects": ["guarded"]})
+            statuses = [function.invoke("POST", f"/subjects/{name}/versions", body)[0] for name in ("free", "guarded") for body in (before, after)]
+        checks.equal(statuses, [200, 200, 200, 422], "only the chosen subject refuses another unit")
+        log.seek(0)
+        checks.equal(log.read().count(b"can lose or misread data"), 1, "the accepted loss is logged")
+        with Function(READ, engine, "losses", OPEN) as function:
+            checks.equal(function.invoke("POST", "/compatibility/subjects/guarded/versions", after), (200, {"is_compatible": False}), "a check agrees")
+
+
 def a_line_of_the_log_has_plain_ids():
     with Engine() as engine, tempfile.TemporaryFile() as log:
         with Function(READ, engine, "missing", OPEN, log=log) as function:
@@ -80,5 +94,6 @@ def the_authorities_of_the_system_are_read_late():
 
 
 if __name__ == "__main__":
-    checks.run(a_replica_writes_nothing, a_line_of_the_log_has_plain_ids, the_authorities_of_the_system_are_read_late)
+    checks.run(a_replica_writes_nothing, a_loss_is_logged_and_the_preset_refuses_it,
+               a_line_of_the_log_has_plain_ids, the_authorities_of_the_system_are_read_late)
     checks.finish("functions")
