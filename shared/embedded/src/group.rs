@@ -49,6 +49,41 @@ fn try_commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> 
     run("BEGIN IMMEDIATE")?;
     tracing::trace!(step = "group begun", plans = plans.len());
     let changes_before = db.total_changes();
+    // A savepoint copies every page that its plan changes. Errors are rare, so only a second pass pays for that.
+    let verdicts = match decide_together(db, plans) {
+        Ok(verdicts) => verdicts,
+        Err(error) if db.is_autocommit() => return Err(error),
+        Err(_) => {
+            run("ROLLBACK")?;
+            run("BEGIN IMMEDIATE")?;
+            decide_under_savepoints(db, plans)?
+        }
+    };
+    // A group that changes nothing needs no sync, and succeeds on a full disk.
+    if let Some(writer) = writer
+        && db.total_changes() != changes_before
+    {
+        writer.stamp(db).map_err(failure)?;
+    }
+    run("COMMIT")?;
+    tracing::trace!(step = "group committed");
+    Ok(verdicts)
+}
+
+/// Stops at the first error, which may leave a plan half written.
+fn decide_together(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, StoreError> {
+    let mut items = sql::Items::of(db).map_err(failure)?;
+    let mut verdicts = Vec::with_capacity(plans.len());
+    for writes in plans {
+        verdicts.push(Ok(decide(&mut items, writes)?));
+        tracing::trace!(step = "plan decided");
+    }
+    Ok(verdicts)
+}
+
+/// Undoes a plan that fails, and goes on with the next.
+fn decide_under_savepoints(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, StoreError> {
+    let run = |statement| sql::run(db, statement).map_err(failure);
     let mut items = sql::Items::of(db).map_err(failure)?;
     let mut verdicts = Vec::with_capacity(plans.len());
     for writes in plans {
@@ -64,14 +99,6 @@ fn try_commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> 
         verdicts.push(decided);
         tracing::trace!(step = "plan decided");
     }
-    // A group that changes nothing needs no sync, and succeeds on a full disk.
-    if let Some(writer) = writer
-        && db.total_changes() != changes_before
-    {
-        writer.stamp(db).map_err(failure)?;
-    }
-    run("COMMIT")?;
-    tracing::trace!(step = "group committed");
     Ok(verdicts)
 }
 
