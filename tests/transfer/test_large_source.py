@@ -1,5 +1,6 @@
 """Commands read what they were asked for, in pages that fit a response."""
 import json
+import shutil
 from pathlib import Path
 from urllib.parse import parse_qsl
 
@@ -11,8 +12,11 @@ PATTERNS = ["orders", "Orders", "nickname", "nick*", "gone", "o*", "*dd", ":.eu:
 
 
 def exported(front, pattern):
-    run("export", front, "--bundle", "part.jsonl", "--only", pattern)
-    return Path("part.jsonl").read_text()
+    run("export", front, "--folder", "part", "--only", pattern)
+    files = {path: path.read_text() for path in Path("part").rglob("*") if path.is_file()}
+    shutil.rmtree("part")
+    assert files
+    return files
 
 
 def test_a_part_is_the_same_whether_it_is_read_alone_or_cut_from_the_whole(rich):
@@ -20,7 +24,7 @@ def test_a_part_is_the_same_whether_it_is_read_alone_or_cut_from_the_whole(rich)
     rich.must("POST", "/subjects/drafted/drafts", referrer("Base", ":.us:base"))
     rich.register("far", **referrer("Base", ":.us:base"))
     rich.configure("configured", compatibility="NONE")
-    rich.must("POST", "/dek-registry/v1/keks", {"name": "kek", "kmsType": "aws-kms", "kmsKeyId": "example"})
+    rich.must("POST", "/dek-registry/v1/keks", {"name": "kek", "kmsType": "local-kms", "kmsKeyId": "example"})
     for subject in ("secrets", "unrelated"):
         rich.must("POST", "/dek-registry/v1/keks/kek/deks", {"subject": subject, "encryptedKeyMaterial": "AAAA"})
     rich.register("unrelated", record("Unrelated"))
@@ -37,8 +41,8 @@ def test_a_part_is_the_same_whether_it_is_read_alone_or_cut_from_the_whole(rich)
     for pattern in PATTERNS:
         assert exported(watched, pattern) == exported(earlier, pattern), pattern
         assert not [text for text in seen if "/x/inventory" in text or "Unrelated" in text], pattern
-    assert "matches no subject" in run("export", rich, "--bundle", "none.jsonl", "--only", "absent", status=1).notes
-    assert "--also names" in run("export", rich, "--bundle", "some.jsonl", "--only", "conf*", "--also", "configured").notes
+    assert "matches no subject" in run("export", rich, "--folder", "none", "--only", "absent", status=1).notes
+    assert "--also names" in run("export", rich, "--folder", "some", "--only", "conf*", "--also", "configured").notes
 
 
 @pytest.mark.parametrize("most", [None, 40])
