@@ -1,10 +1,8 @@
 //! Why a call or a command fails.
 
+use crate::refusal::RegistryRefusal;
 use registrar_net::{Cause, NoResponse};
 use std::fmt;
-
-/// What stands before the status and the message of a refusal.
-pub(crate) const RETURNED: &str = "the registry returned ";
 
 /// The kind of a failure. Its number is the exit status of a command. Scripts rely on the numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,10 +43,8 @@ impl Failure {
     /// Returns the message with the cause before the HTTP status, and with Confluent's key of a version in words.
     pub fn for_person(&self) -> String {
         let message = with_version_in_words(&self.message).unwrap_or_else(|| self.message.clone());
-        match message.strip_prefix(RETURNED).and_then(|rest| rest.split_once(": ")) {
-            Some((status, cause)) => {
-                format!("{} (HTTP {})", cause.trim_end_matches('.'), status.split(' ').next().unwrap_or(status))
-            }
+        match RegistryRefusal::from_message(&message) {
+            Some(refusal) => refusal.for_person(),
             None => message,
         }
     }

@@ -20,6 +20,7 @@ mod pace;
 mod page_reader;
 mod pagination;
 mod references;
+mod refusal;
 mod registry;
 mod remote;
 mod reporter;

@@ -1,6 +1,6 @@
 //! The transport whose errors have their kind. It is the one place that reads the refusal of a registry.
 
-use crate::failure::RETURNED;
+use crate::refusal::RegistryRefusal;
 use crate::{Error, ErrorKind, RegistryClient, Transport, plain};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -54,10 +54,11 @@ impl Transport for TypedClient<'_> {
         };
         // A gateway has a message and no error code. A response without either may be the proxy's own.
         let body = serde_json::from_slice::<Value>(response.body()).unwrap_or_default();
-        let detail = match (body.get("message"), response.extensions().get()) {
-            (Some(message), _) => format!(": {}", plain(message)),
-            (None, Some(ViaProxy(proxy))) => format!(", or {proxy} does"),
-            (None, None) => String::new(),
+        let cause = body.get("message").map(plain);
+        let refusal = RegistryRefusal { status, cause: cause.as_deref() };
+        let proxy = match response.extensions().get() {
+            Some(ViaProxy(proxy)) if cause.is_none() => format!(", or {proxy} does"),
+            _ => String::new(),
         };
         let hint = match kind {
             _ if status == StatusCode::UNAUTHORIZED => " (--help says where credentials come from)",
@@ -66,7 +67,7 @@ impl Transport for TypedClient<'_> {
             }
             _ => "",
         };
-        kind.because(format!("{RETURNED}{status}{detail}{hint}"))
+        kind.because(format!("{refusal}{proxy}{hint}"))
     }
 
     fn unreadable(&self, _: &Method, path: &str, error: &serde_json::Error) -> Error {
