@@ -2,6 +2,7 @@
 //! may outlive their schema.
 
 use crate::protocol::key::escape;
+use crate::protocol::parse_key::{NotePartition, unexpected_key};
 use crate::table::attributes::{Attributes, number};
 use crate::table::{Change, Edit, Item, Range, Test};
 use crate::{Key, Store, StoreError};
@@ -64,14 +65,11 @@ pub(crate) fn fetches_pk(schema: &FetchedSchema) -> String {
     }
 }
 
-pub(crate) fn is_of_fetches(pk: &str) -> bool {
-    pk.split('/').next() == Some(FETCHES_PK)
-}
-
-fn decode(item: &Item) -> Result<LastFetch, StoreError> {
-    let key = item.sort_key().split_once('#').and_then(|(kind, principal)| Some((FetchKind::parse(kind)?, principal)));
-    let (kind, principal) = key.ok_or_else(|| StoreError::Broken(format!("key part {}", item.sort_key())))?;
-    Ok(LastFetch { principal: principal.to_owned(), kind, day: Attributes::of(item).number(DAY)? })
+fn decode(schema: &FetchedSchema, item: &Item) -> Result<LastFetch, StoreError> {
+    let Some(Key::Fetch(_, kind, principal)) = NotePartition::Fetches(schema.clone()).key(item.sort_key()) else {
+        return Err(unexpected_key("fetch", item.sort_key()));
+    };
+    Ok(LastFetch { principal, kind, day: Attributes::of(item).number(DAY)? })
 }
 
 impl Store {
@@ -82,7 +80,7 @@ impl Store {
 
     /// The last fetches of a schema.
     pub async fn last_fetches(&self, schema: &FetchedSchema) -> Result<Vec<LastFetch>, StoreError> {
-        self.query(Range::all(fetches_pk(schema), "")).await?.iter().map(decode).collect()
+        self.query(Range::all(fetches_pk(schema), "")).await?.iter().map(|item| decode(schema, item)).collect()
     }
 
     /// Notes the day on which the record of fetches begins, unless it has begun.

@@ -1,14 +1,9 @@
 //! What only a scan of the table finds: no directory lists a subject that has only a configuration or drafts.
 
-use crate::access::key::KEYS_PK;
-use crate::drafts::key::DRAFTS;
 use crate::subjects::head::{APART, CONFIG, MODE, TOTAL};
-use crate::subjects::key::HEAD;
 use crate::table::attributes::Attributes;
 use crate::table::{Address, Item, limits};
-use crate::verify::subject_of;
-use crate::versions::key::VERSION_PREFIX;
-use crate::{DraftList, Key, Store, StoreError, StoredIds, VersionRow};
+use crate::{DraftList, Key, Scope, Store, StoreError, StoredIds, VersionRow};
 use registrar_model::{SchemaId, Subject};
 
 /// A page of DynamoDB ends earlier, at 1 MB.
@@ -51,43 +46,33 @@ impl Store {
             return Ok((Vec::new(), None));
         }
         let page = self.retry_call(|| self.shared.table.scan(after, PAGE_ITEMS)).await?;
-        let items = page.items.into_iter().filter_map(|(at, item)| classify(at, &item, with_versions).transpose());
+        let items = page.items.into_iter().filter_map(|(at, item)| classify(&at, &item, with_versions).transpose());
         Ok((items.collect::<Result<_, _>>()?, page.next))
     }
 }
 
-fn classify(
-    Address { pk, sk }: Address,
-    item: &Item,
-    with_versions: bool,
-) -> Result<Option<InventoryItem>, StoreError> {
-    if pk == Key::Layout.address().pk {
-        return Ok(StoredIds::decode(item)?.floor.map(InventoryItem::Floor));
-    }
-    if pk == KEYS_PK {
-        return Ok(Some(InventoryItem::Key));
-    }
-    if pk.starts_with("EV/") {
-        return Ok(Some(InventoryItem::Event));
-    }
-    if pk.starts_with("DEK/") {
-        let subject = sk.split_once(crate::protocol::key::NAME_END).map(|(subject, _)| Subject::parse(subject));
-        return Ok(subject.map(InventoryItem::Dek));
-    }
-    let is_scope = sk == HEAD || (sk == "#" && pk.starts_with("CFG/") && pk.ends_with("/0"));
-    let is_drafts = sk == DRAFTS;
-    if !(is_scope || is_drafts || (with_versions && sk.starts_with(VERSION_PREFIX))) {
-        return Ok(None);
-    }
-    let Some(subject) = subject_of(&(pk, sk)) else { return Ok(None) };
-    if is_drafts {
-        return Ok((!DraftList::decode(Some(item))?.entries.is_empty()).then_some(InventoryItem::Drafts(subject)));
-    }
-    if !is_scope {
-        return Ok(Some(InventoryItem::Version(subject, VersionRow::decode(item)?.into())));
-    }
+fn classify(address: &Address, item: &Item, with_versions: bool) -> Result<Option<InventoryItem>, StoreError> {
+    let Some(key) = Key::parse(&address.pk, &address.sk) else { return Ok(None) };
+    Ok(match key {
+        Key::Layout => StoredIds::decode(item)?.floor.map(InventoryItem::Floor),
+        Key::ListedKey(_) => Some(InventoryItem::Key),
+        Key::EventByTime(_) => Some(InventoryItem::Event),
+        Key::Dek(name) => Some(InventoryItem::Dek(Subject::parse(name.subject.as_str()))),
+        Key::Drafts(subject) if !DraftList::decode(Some(item))?.entries.is_empty() => {
+            Some(InventoryItem::Drafts(subject))
+        }
+        Key::Version(subject, _) if with_versions => {
+            Some(InventoryItem::Version(subject, VersionRow::decode(item)?.into()))
+        }
+        Key::Head(subject) => classify_scope(subject, item)?,
+        Key::Settings(Scope::Context(context), 0) => classify_scope(Subject::new(context, ""), item)?,
+        _ => None,
+    })
+}
+
+fn classify_scope(subject: Subject, item: &Item) -> Result<Option<InventoryItem>, StoreError> {
     let item = Attributes::of(item);
-    let (versions, has_settings) =
-        (item.count(TOTAL)?, [CONFIG, APART, MODE].iter().any(|name| item.get(name).is_some()));
+    let versions = item.count(TOTAL)?;
+    let has_settings = [CONFIG, APART, MODE].iter().any(|name| item.get(name).is_some());
     Ok((versions > 0 || has_settings).then_some(InventoryItem::Scope { subject, versions, has_settings }))
 }

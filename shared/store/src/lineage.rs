@@ -1,12 +1,8 @@
 //! How far a registry has come, and whether one registry is a later state of another.
 
-use crate::schemas::counter::counter_at;
 use crate::subjects::head::{HIGHEST, LOST_THROUGH, REVISION};
-use crate::subjects::key::HEAD;
 use crate::table::attributes::{Attributes, optional_version};
 use crate::table::{Address, Item};
-use crate::verify::subject_of;
-use crate::versions::key::VERSION_PREFIX;
 use crate::{Counter, Key, Store, StoreError, StoredIds, VersionRow};
 use registrar_model::{ContextName, SchemaId, Sha256Hash, Subject, Version};
 use std::collections::BTreeMap;
@@ -59,10 +55,10 @@ pub enum LineageError {
 impl fmt::Display for LineageError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Another => "is another registry than the restored data, so it is not their successor",
-            Self::Behind => "has assigned fewer ids or versions than the restored data, so it is not their successor",
-            Self::Unused => "was restored itself and has assigned no id since, so it cannot be told from a drill",
-            Self::Unchanged => "has no write that the restored data lack, so it cannot be told from a copy of them",
+            Self::Another => "is another registry, not the one that the backup was made of",
+            Self::Behind => "is older than the backup: it has fewer ids or versions",
+            Self::Unused => "has assigned no id since it was restored, so it may be just a test restore",
+            Self::Unchanged => "has no changes since the backup, so it may be just another copy",
         })
     }
 }
@@ -79,24 +75,26 @@ impl Store {
 impl Lineage {
     fn add(&mut self, address: Address, item: &Item) -> Result<(), StoreError> {
         self.items += 1;
-        if address == Key::Layout.address() {
-            self.ids = Some(StoredIds::decode(item)?);
-        }
-        let Address { pk, sk } = address;
-        self.counters.extend(counter_at(&pk, item)?);
         let attributes = Attributes::of(item);
-        if (pk.starts_with("CFG/") || pk.starts_with("KEY/")) && item.get(REVISION).is_some() {
-            self.settings.insert(pk.clone(), attributes.count(REVISION)?);
-        }
-        let Some(subject) = subject_of(&(pk, sk.clone())) else { return Ok(()) };
-        if sk == HEAD {
-            let history = self.subjects.entry(subject).or_default();
-            history.revision = attributes.count(REVISION)?;
-            history.highest = optional_version(&attributes, HIGHEST)?.max(optional_version(&attributes, LOST_THROUGH)?);
-        } else if sk.starts_with(VERSION_PREFIX) {
-            let VersionRow { version, id, hash, created_at_revision, written, deleted, .. } = VersionRow::decode(item)?;
-            let row = Row { schema: (id, hash), created_at_revision, written: (!deleted).then_some(written) };
-            self.subjects.entry(subject).or_default().rows.insert(version, row);
+        match Key::parse(&address.pk, &address.sk) {
+            Some(Key::Layout) => self.ids = Some(StoredIds::decode(item)?),
+            Some(Key::Counter(context, first)) => self.counters.push((context, Counter::decode(first, item)?)),
+            Some(Key::Settings(..) | Key::KeyCopy(..)) if item.get(REVISION).is_some() => {
+                self.settings.insert(address.pk, attributes.count(REVISION)?);
+            }
+            Some(Key::Head(subject)) => {
+                let history = self.subjects.entry(subject).or_default();
+                history.revision = attributes.count(REVISION)?;
+                history.highest =
+                    optional_version(&attributes, HIGHEST)?.max(optional_version(&attributes, LOST_THROUGH)?);
+            }
+            Some(Key::Version(subject, _)) => {
+                let VersionRow { version, id, hash, created_at_revision, written, deleted, .. } =
+                    VersionRow::decode(item)?;
+                let row = Row { schema: (id, hash), created_at_revision, written: (!deleted).then_some(written) };
+                self.subjects.entry(subject).or_default().rows.insert(version, row);
+            }
+            _ => {}
         }
         Ok(())
     }

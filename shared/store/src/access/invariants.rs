@@ -1,13 +1,15 @@
 //! Keys, the policy and events: all copies of each exist and are equal.
 
+use crate::protocol::parse_key::Partition;
 use crate::verify::Items;
-use crate::verify::report::{Address, Invariants, Report, address};
-use crate::{COPIES, EventRange, KEY_COPIES, Key, KeyId, StoreError};
+use crate::verify::report::{Invariants, Report, address};
+use crate::{COPIES, EventRange, KEY_COPIES, Key, StoreError};
 
 impl Invariants<'_> {
     pub(crate) async fn check_access(&self, found: &Items, report: &mut Report) -> Result<(), StoreError> {
         // Most tables of the explorer have none of these. If only other items of them exist, they count as left over.
-        if !found.keys().any(|(pk, _)| ["EV/", "KEY", "POL"].iter().any(|start| pk.starts_with(start))) {
+        let is_of_access = |partition| matches!(partition, Partition::Events | Partition::ApiKeys | Partition::Policy);
+        if !found.keys().filter_map(|(pk, _)| Partition::parse(pk)).any(is_of_access) {
             return Ok(());
         }
         let mut groups: Vec<Vec<Key>> = Vec::new();
@@ -32,9 +34,4 @@ impl Invariants<'_> {
         }
         Ok(())
     }
-}
-
-/// Whether an item notes the last use of a key, which may be revoked, or the progress of a sink.
-pub(crate) fn is_note((pk, _): &Address) -> bool {
-    *pk == Key::KeyUse(KeyId(0)).pk() || pk.starts_with(&Key::EventsCopied(String::new()).pk())
 }

@@ -2,6 +2,7 @@
 
 use super::item::ResourceItem;
 use super::key::{ASSOCIATION_PREFIX, NAMESPACES_PK, namespace_pk, namespace_prefix, resource_name_pk};
+use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::subjects::key::subject_pk;
 use crate::table::Range;
 use crate::{Key, Store, StoreError};
@@ -32,7 +33,11 @@ impl Store {
     /// The namespaces that may have resources, sorted.
     pub async fn namespaces(&self) -> Result<Vec<String>, StoreError> {
         let items = self.query(Range::all(NAMESPACES_PK.to_owned(), "=")).await?;
-        items.iter().map(|item| Ok(item.sort_key().trim_start_matches('=').to_owned())).collect()
+        let namespaces = items.iter().map(|item| match Partition::Namespaces.key(item.sort_key()) {
+            Some(Key::Namespace(namespace)) => Ok(namespace),
+            _ => Err(unexpected_key("namespace", item.sort_key())),
+        });
+        namespaces.collect()
     }
 
     async fn resources(&self, range: Range) -> Result<Vec<ResourceItem>, StoreError> {

@@ -1,9 +1,9 @@
 //! One event: its item, and its line in the log.
 
-use super::key::EVENT_PREFIX;
-use crate::StoreError;
+use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::{Attributes, binary, number, text};
 use crate::table::{Item, Value};
+use crate::{Key, StoreError};
 use registrar_model::{ChangeKind, Guid, SchemaId, SchemaType, Sha256Hash, Subject, Version};
 use std::borrow::Cow;
 use std::fmt;
@@ -164,8 +164,9 @@ impl AuditEvent {
 
     pub(crate) fn decode(item: &Item) -> Result<Self, StoreError> {
         let key = item.sort_key();
-        let id = key.strip_prefix(EVENT_PREFIX).and_then(EventId::parse);
-        Self::decode_as(id.ok_or_else(|| StoreError::Broken(format!("event key {key}")))?, item)
+        // Both items of an event have the same sort key.
+        let Some(Key::EventByTime(id)) = Partition::Events.key(key) else { return Err(unexpected_key("event", key)) };
+        Self::decode_as(id, item)
     }
 
     pub(crate) fn decode_as(id: EventId, item: &Item) -> Result<Self, StoreError> {

@@ -1,13 +1,11 @@
 //! The numbers that the items of a table give, counted item by item.
 
 use super::{Counts, Gauge};
-use crate::StoreError;
-use crate::protocol::key::unescape;
 use crate::schemas::fingerprint::Fingerprint;
 use crate::subjects::head::{LIVE, PURGE_REVISION, TOTAL};
-use crate::subjects::key::HEAD;
 use crate::table::attributes::Attributes;
 use crate::table::{Address, Item};
+use crate::{Key, StoreError};
 use registrar_model::{ContextName, SchemaId};
 
 /// The count so far.
@@ -29,19 +27,17 @@ pub(crate) struct UntypedId {
 impl Tally {
     /// Counts subjects and versions by the heads. Each id has one item in the partition of its fingerprint.
     pub(crate) fn note(&mut self, pk: &str, item: &Item) -> Result<(), StoreError> {
-        match pk.split('/').collect::<Vec<_>>()[..] {
-            [_, "S", _] if item.sort_key() == HEAD => {
+        match Key::parse(pk, item.sort_key()) {
+            Some(Key::Head(_)) => {
                 let head = Attributes::of(item);
                 self.counts.add_subject(1, head.count(LIVE)?, head.count(TOTAL)?);
                 self.counts[Gauge::UnsweptSubjects] += i64::from(head.get(PURGE_REVISION).is_some());
             }
-            [context, "F", _] => {
+            Some(Key::Fingerprint(context, _) | Key::OtherId(context, ..)) => {
                 let Fingerprint { id, schema_type, .. } = Fingerprint::decode(item)?;
                 if let Some(schema_type) = schema_type {
                     self.counts[Gauge::of(schema_type)] += 1;
                 } else {
-                    let context = ContextName::parse(&unescape(context));
-                    let context = context.ok_or_else(|| StoreError::Broken(format!("{pk:?} names no context")))?;
                     let address = Address { pk: pk.to_owned(), sk: item.sort_key().to_owned() };
                     self.untyped.push(UntypedId { address, context, id });
                 }

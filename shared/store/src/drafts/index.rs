@@ -3,11 +3,10 @@
 //! Releases before 0.4.0 write no entries. So a reader verifies each entry, and the layout item says whether the index was built.
 
 use super::items::DRAFTS_REVISION;
-use super::key::{DRAFT_INDEX_PK, DRAFTS};
+use super::key::DRAFT_INDEX_PK;
 use crate::table::attributes::{Attributes, text};
 use crate::table::{Change, Edit, Item, Outcome, Range, Test, Value, Write};
 use crate::verify::report::Address;
-use crate::verify::subject_of;
 use crate::{DraftList, Items, Key, Store, StoreError, layout};
 use registrar_model::Subject;
 use std::collections::BTreeSet;
@@ -43,10 +42,12 @@ impl IndexGaps {
 
     /// A damaged list counts as empty, and a damaged entry as missing.
     fn note(&mut self, at: &Address, item: &Item) {
-        if at.0 == DRAFT_INDEX_PK {
-            self.indexed.extend(indexed_subject(item));
-        } else if at.1 == DRAFTS && DraftList::decode(Some(item)).is_ok_and(|list| !list.entries.is_empty()) {
-            self.drafted.extend(subject_of(at));
+        match Key::parse(&at.0, &at.1) {
+            Some(Key::Drafted(_)) => self.indexed.extend(indexed_subject(item)),
+            Some(Key::Drafts(subject)) if DraftList::decode(Some(item)).is_ok_and(|list| !list.entries.is_empty()) => {
+                self.drafted.insert(subject);
+            }
+            _ => {}
         }
     }
 
@@ -59,7 +60,7 @@ impl IndexGaps {
 impl Store {
     /// Reads the next subjects that may have drafts, by their text form. Fewer than `count` are the end of the index.
     pub async fn drafted_subjects(&self, after: Option<&Subject>, count: usize) -> Result<Vec<Subject>, StoreError> {
-        let after = after.map(|subject| Key::Drafted(subject.clone()).sk());
+        let after = after.map(|subject| Key::drafted(subject).sk());
         let range = Range { after, limit: Some(count), ..Range::all(DRAFT_INDEX_PK.to_owned(), "") };
         self.query(range).await?.iter().map(indexed_subject).collect()
     }
@@ -93,7 +94,7 @@ impl Store {
             let writes = vec![
                 Write { address: Key::Drafts(subject.clone()).address(), change: Change::Check, tests: unchanged },
                 Write {
-                    address: Key::Drafted(subject.clone()).address(),
+                    address: Key::drafted(subject).address(),
                     change: entry_for(subject, &list),
                     tests: Vec::new(),
                 },

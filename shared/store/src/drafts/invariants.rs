@@ -1,10 +1,9 @@
 //! Drafts: each entry of a list has its content. A content without an entry counts as left over.
 
 use super::index::IndexGaps;
-use super::key::DRAFTS;
 use crate::table::attributes::Attributes;
+use crate::verify::Items;
 use crate::verify::report::{Invariants, Report, address};
-use crate::verify::{Items, subject_of};
 use crate::versions::row::BODY;
 use crate::{DraftList, Key, StoreError};
 
@@ -17,8 +16,8 @@ impl Invariants<'_> {
                 report.violations.push(format!("{subject}: the index of drafts disagrees with the list"));
             }
         }
-        for (at, item) in found.iter().filter(|((_, sk), _)| sk == DRAFTS) {
-            let Some(subject) = subject_of(at) else { continue };
+        for ((pk, sk), item) in found {
+            let Some(Key::Drafts(subject)) = Key::parse(pk, sk) else { continue };
             let list = DraftList::decode(Some(item))?;
             report.need(&Key::Drafts(subject.clone()));
             let numbers = list.entries.iter().map(|entry| entry.number).chain([list.next_number()]);

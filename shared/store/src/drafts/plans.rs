@@ -53,5 +53,5 @@ fn write_list(plan: &mut Plan, subject: &Subject, mut list: DraftList) {
     let guard = Guard::new(GuardName::DraftsRevision, Test::Counts(DRAFTS_REVISION, list.revision));
     list.revision += 1;
     plan.push(Key::Drafts(subject.clone()), list.put(), vec![guard]);
-    plan.push(Key::Drafted(subject.clone()), entry_for(subject, &list), Vec::new());
+    plan.push(Key::drafted(subject), entry_for(subject, &list), Vec::new());
 }

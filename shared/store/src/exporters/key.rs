@@ -1,7 +1,6 @@
 //! Where exporters lie in the table.
 
-use crate::subjects::key::subject_hash;
-use registrar_model::Subject;
+use registrar_model::Sha256Hash;
 
 pub(crate) const EXPORTERS_PK: &str = "EXP";
 pub(crate) const EXPORTER_PREFIX: &str = "D#";
@@ -20,10 +19,6 @@ pub(crate) fn marks_pk(instance: u64) -> String {
 }
 
 /// A subject with its context may be longer than a sort key, so the key has its hash.
-pub(crate) fn marks_prefix(subject: &Subject) -> String {
-    format!("{}#", subject_hash(subject))
-}
-
-pub(crate) fn is_of_exporters(pk: &str) -> bool {
-    pk.split('/').next() == Some(EXPORTERS_PK)
+pub(crate) fn marks_prefix(subject_hash: Sha256Hash) -> String {
+    format!("{subject_hash}#")
 }

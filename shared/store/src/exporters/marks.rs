@@ -2,6 +2,8 @@
 
 use super::key::{marks_pk, marks_prefix};
 use crate::codec::{Reader, Writer};
+use crate::protocol::parse_key::{Partition, unexpected_key};
+use crate::subjects::key::subject_hash;
 use crate::table::attributes::{Attributes, binary, text};
 use crate::table::{Change, Item, Outcome, Range};
 use crate::versions::row::BODY;
@@ -41,7 +43,7 @@ impl Store {
     /// The marks of one exporter for a subject of this registry, as far as they are about copies at `place`.
     pub async fn export_marks(&self, instance: u64, place: &str, subject: &Subject) -> Result<ExportMarks, StoreError> {
         let mut marks = ExportMarks::new();
-        for item in self.query(Range::all(marks_pk(instance), marks_prefix(subject))).await? {
+        for item in self.query(Range::all(marks_pk(instance), marks_prefix(subject_hash(subject)))).await? {
             if Attributes::of(&item).text(PLACE)? == place {
                 marks.append(&mut decode(&item)?);
             }
@@ -61,7 +63,7 @@ impl Store {
         for part in old.keys().chain(new.keys()).map(|number| number / PER_ITEM).collect::<BTreeSet<_>>() {
             let body = encode(new, part);
             if body != encode(old, part) {
-                let key = Key::ExportMarks(instance, subject.clone(), part);
+                let key = Key::ExportMarks(instance, subject_hash(subject), part);
                 if let Some(body) = body {
                     let item = vec![
                         (PLACE, text(place.to_owned())),
@@ -98,9 +100,9 @@ impl Store {
             return self.remove_all([Key::ExporterProgress(instance)]).await.map(|()| true);
         }
         let key = |item: &Item| {
-            let part = item.sort_key().split_once('#').and_then(|(_, part)| part.parse().ok());
-            let part = part.ok_or_else(|| StoreError::Broken(format!("key part {}", item.sort_key())))?;
-            Ok(Key::ExportMarks(instance, Subject::parse(Attributes::of(item).text(SUBJECT)?), part))
+            Partition::ExportMarks(instance)
+                .key(item.sort_key())
+                .ok_or_else(|| unexpected_key("export marks", item.sort_key()))
         };
         self.remove_all(items.iter().map(key).collect::<Result<Vec<_>, StoreError>>()?).await.map(|()| false)
     }

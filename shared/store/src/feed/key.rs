@@ -2,7 +2,6 @@
 
 use crate::audit::fingerprint;
 use crate::protocol::key::{SHARDS, escape};
-use crate::verify::report::Address;
 use registrar_model::Subject;
 
 pub(crate) const FEED_PK: &str = "FEED";
@@ -35,9 +34,8 @@ impl Lane {
         format!("{:032x}#{turn:020}", self.0)
     }
 
-    pub(crate) fn parse_outbox_sk(key: &str) -> Option<(Self, u64)> {
-        let (lane, turn) = key.split_once('#')?;
-        Some((Self(u128::from_str_radix(lane, 16).ok()?), turn.parse().ok()?))
+    pub(crate) fn parse(digits: &str) -> Option<Self> {
+        u128::from_str_radix(digits, 16).ok().map(Self)
     }
 }
 
@@ -55,9 +53,4 @@ pub(crate) fn progress_pk(kind: &str) -> String {
 
 pub(crate) fn letters_pk(consumer: &str) -> String {
     format!("{LETTERS}{}", escape(consumer))
-}
-
-/// Whether an item belongs to the feed. These items come and go by themselves, so no other item tells which must exist.
-pub(crate) fn is_of_feed((pk, _): &Address) -> bool {
-    pk == FEED_PK || pk == LOG_PK || [OUTBOX, TURN, PROGRESS, LETTERS].iter().any(|prefix| pk.starts_with(prefix))
 }

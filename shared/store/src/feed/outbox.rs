@@ -5,6 +5,7 @@
 use super::entry::{decode_event, event_attributes};
 use super::key::{Lane, outbox_pk};
 use crate::protocol::key::SHARDS;
+use crate::protocol::parse_key::{FeedPartition, unexpected_key};
 use crate::protocol::plan::{Action, Guard, GuardName};
 use crate::table::attributes::{Attributes, number};
 use crate::table::{Change, Item, Range, Test};
@@ -26,7 +27,9 @@ pub(super) struct Pending {
 impl Pending {
     fn decode(item: &Item) -> Result<Self, StoreError> {
         let key = item.sort_key();
-        let (lane, turn) = Lane::parse_outbox_sk(key).ok_or_else(|| StoreError::Broken(format!("outbox key {key}")))?;
+        let Some(Key::Outbox(lane, turn)) = FeedPartition::Outbox.key(key) else {
+            return Err(unexpected_key("outbox", key));
+        };
         Ok(Self { lane, turn, event: decode_event(item)? })
     }
 

@@ -51,14 +51,14 @@ pub fn forget_consumer(kind: &'static str, name: &str) -> Plan {
 
 fn change(kind: &'static str, name: &str, change: Change) -> Plan {
     let mut plan = Plan::new(PlanName::Clear);
-    plan.push(Key::Progress(kind, name.to_owned()), change, Vec::new());
+    plan.push(Key::Progress(kind.to_owned(), name.to_owned()), change, Vec::new());
     plan
 }
 
 impl Store {
     /// Reads the item of a consumer.
     pub async fn progress(&self, kind: &'static str, name: &str) -> Result<Progress, StoreError> {
-        let item = self.get(&Key::Progress(kind, name.to_owned())).await?;
+        let item = self.get(&Key::Progress(kind.to_owned(), name.to_owned())).await?;
         Ok(item.as_ref().map(Progress::decode).transpose()?.unwrap_or_default())
     }
 
@@ -83,7 +83,7 @@ impl Store {
             Edit::Set(UNTIL, number(progress.until)),
         ];
         let test = Some(Test::Counts(REVISION, progress.revision));
-        let saved = self.update(Key::Progress(kind, name.to_owned()), Change::Update(edits), test).await?;
+        let saved = self.update(Key::Progress(kind.to_owned(), name.to_owned()), Change::Update(edits), test).await?;
         let Some(item) = saved else { return Ok(false) };
         *progress = Progress::decode(&item)?;
         self.deadline.renew(self.runtime().now());

@@ -1,14 +1,14 @@
 //! The item of a KEK, and the item with all versions of a DEK.
 
 use super::codec::{decode_deks, decode_kek, encode_dek_times, encode_deks, encode_kek};
-use crate::StoreError;
 use crate::audit::fingerprint;
-use crate::protocol::key::NAME_END;
+use crate::protocol::parse_key::Partition;
 use crate::subjects::head::REVISION;
 use crate::table::Item;
 use crate::table::attributes::Attributes;
 use crate::versions::row::{BODY, HASH, WRITTEN};
-use registrar_model::{Dek, DekName, DekSubject, Kek, KekName, Sha256Hash};
+use crate::{Key, StoreError};
+use registrar_model::{Dek, DekName, Kek, KekName, Sha256Hash};
 
 pub(super) const LIVE: &str = "lv";
 pub(super) const TOTAL: &str = "tt";
@@ -76,10 +76,9 @@ impl DekItem {
     }
 
     pub(crate) fn decode(kek: &KekName, item: &Item) -> Result<Self, StoreError> {
-        let name = item.sort_key().split_once(NAME_END).and_then(|(subject, algorithm)| {
-            Some(DekName { kek: kek.clone(), subject: DekSubject::parse(subject)?, algorithm: algorithm.parse().ok()? })
-        });
-        let name = name.ok_or_else(|| broken_key(item))?;
+        let Some(Key::Dek(name)) = Partition::Deks(kek.clone()).key(item.sort_key()) else {
+            return Err(broken_key(item));
+        };
         let item = Attributes::of(item);
         Ok(Self { name, versions: decode_deks(checked_body(&item)?, item.binary(WRITTEN)?)? })
     }

@@ -1,6 +1,9 @@
 //! What becomes of each item of layout 1. The last write for an item is the one that makes it an item of layout 2.
+//!
+//! The partition keys have stayed. The sort keys that only layout 1 has are no [`Key`], so they are read here.
 
-use crate::protocol::key::{Key, NAME_END, Scope, fnv1a, unescape};
+use crate::protocol::key::{Key, NAME_END, fnv1a, unescape};
+use crate::protocol::parse_key::Partition;
 use crate::references::intent::{INTENT, Intent, IntentId};
 use crate::references::key::PIN_PREFIX;
 use crate::references::pin::Pin;
@@ -37,17 +40,12 @@ impl Store {
     /// The writes that upgrade an item. Made for an item of layout 2, they change nothing.
     pub(super) async fn upgraded(&self, address: &Address, item: &Item) -> Result<Vec<Write>, StoreError> {
         let mut old = Old { address, item, others: Vec::new(), edits: Vec::new(), goes: false };
-        let parts: Vec<String> = address.pk.split('/').map(unescape).collect();
-        let [first, kind, name] = &parts[..] else { return Ok(Vec::new()) };
-        match (ContextName::parse(first), kind.as_str()) {
-            (Some(context), "S") => self.of_subject(&mut old, &Subject::new(context, name)).await?,
-            (Some(context), "I") => {
-                let id = name.parse().ok().and_then(SchemaId::new).ok_or_else(|| old.unknown())?;
-                self.of_id(&mut old, &context, id).await?;
-            }
-            (Some(context), "F") => old.name_chunks(&context, old.attributes().number(ID)?),
-            (None, _) if first == "CFG" && address.sk != CONFIG_SK => {
-                old.move_configs(&Key::ScopeConfig(ContextName::parse(kind).map_or(Scope::Shared, Scope::Context)))?;
+        match Partition::parse(&address.pk) {
+            Some(Partition::Subject(subject)) => self.of_subject(&mut old, &subject).await?,
+            Some(Partition::Schema(context, id)) => self.of_id(&mut old, &context, id).await?,
+            Some(Partition::Fingerprint(context, _)) => old.name_chunks(&context, old.attributes().number(ID)?),
+            Some(Partition::Settings(scope, _)) if address.sk != CONFIG_SK => {
+                old.move_configs(&Key::ScopeConfig(scope))?;
             }
             _ => {}
         }

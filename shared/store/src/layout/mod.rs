@@ -4,10 +4,10 @@ mod first_layout;
 pub(crate) mod ids;
 mod upgrade;
 
-use crate::protocol::key::{COPIES, Key, NAME_END, Scope};
+use crate::protocol::key::{COPIES, Key, Scope};
 use crate::search::coverage;
 use crate::table::attributes::{Attributes, number};
-use crate::table::{Address, Change, Item, Outcome, Test, Value, Write};
+use crate::table::{Change, Item, Outcome, Test, Value, Write};
 use crate::{RefusalCause, Store, StoreError, StoredIds, counts, drafts};
 use registrar_model::ContextName;
 use std::sync::atomic::Ordering;
@@ -160,9 +160,11 @@ impl Store {
         if later_items.iter().any(|key| fetched.item(key).is_some()) {
             return Ok(Some(Layout::Current));
         }
-        // A copy that stopped half way may have only schemas. Data of layout 1 has its counters, and no sort key with `NAME_END`.
+        // A copy that stopped half way may have only schemas. Data of layout 1 has its counters, and none of these keys.
         let sample = self.sample_schema_items().await?;
-        let has_later_keys = sample.iter().any(|address| address.sk.contains(NAME_END));
+        let has_later_keys = sample.iter().any(|key| {
+            matches!(key, Key::Usage(..) | Key::Pin(_) | Key::SearchHint(..) | Key::Share(..) | Key::Chunk(..))
+        });
         let is_partial_copy = has_later_keys || (!sample.is_empty() && !self.has_counters().await?);
         Ok(is_partial_copy.then_some(Layout::Current))
     }
@@ -172,10 +174,12 @@ impl Store {
         Ok(!self.counters(&ContextName::default_context()).await?.is_empty() || !self.contexts().await?.is_empty())
     }
 
-    /// The addresses of some items of subjects and schemas. Only a scan finds them without knowing a name or an id.
-    async fn sample_schema_items(&self) -> Result<Vec<Address>, StoreError> {
+    /// The keys of some items of subjects and schemas. Only a scan finds them without knowing a name or an id.
+    async fn sample_schema_items(&self) -> Result<Vec<Key>, StoreError> {
         match self.retry_call(|| self.shared.table.scan(None, SAMPLE_ITEMS)).await.map_err(StoreError::from) {
-            Ok(page) => Ok(page.items.into_iter().map(|(address, _)| address).filter(is_of_schema).collect()),
+            Ok(page) => {
+                Ok(page.items.iter().filter_map(|(at, _)| Key::parse(&at.pk, &at.sk)).filter(is_of_schema).collect())
+            }
             // A role that was written for an earlier release must still be able to start a new table.
             Err(error @ StoreError::Refused(RefusalCause::Denied, _)) => {
                 tracing::warn!(%error, "without dynamodb:Scan, a half-copied table cannot be told from a new one");
@@ -186,8 +190,24 @@ impl Store {
     }
 }
 
-fn is_of_schema(address: &Address) -> bool {
-    address.pk.starts_with('.') || address.pk.starts_with("G/")
+fn is_of_schema(key: &Key) -> bool {
+    matches!(
+        key,
+        Key::Head(_)
+            | Key::Version(..)
+            | Key::Lookup(..)
+            | Key::Pin(_)
+            | Key::Directory(_)
+            | Key::SearchHint(..)
+            | Key::Schema(..)
+            | Key::Chunk(..)
+            | Key::Usage(..)
+            | Key::Fingerprint(..)
+            | Key::OtherId(..)
+            | Key::Share(..)
+            | Key::Guid(..)
+            | Key::Counter(..)
+    )
 }
 
 fn first_items(layout: Layout, identity: Option<u64>) -> Vec<Write> {

@@ -1,19 +1,45 @@
-//! The counters of the things that cached responses and credentials rest on.
+//! Counts the changes of everything that a cached response or caller depends on.
 //!
-//! Epochs cannot tell what has become untrue, since one change replaces the epoch of many subjects. So each thing has a counter, which
-//! `invalidation` moves on. A counter lives only while a [`ReadSet`] holds it, so nothing that matters is ever evicted.
+//! The epochs of the response cache are too coarse for an outage, since one change replaces the epoch of many subjects. So each
+//! [`Dependency`] has a [`ChangeCounter`], and each response has a [`ReadSet`] with the values that it saw. A counter lives exactly as
+//! long as a read set holds it, so none that matters is ever evicted.
 
 use super::lock;
-use crate::Head;
-use crate::access::key::POLICY_PK;
-use registrar_model::Version;
+use crate::{Head, KeyId};
+use registrar_model::{ContextName, Guid, SchemaId, Subject, Version};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, Weak};
 
 /// About what a held counter takes beside its name, in its read set and in the index.
-const COUNTER_BYTES: usize = 288;
+const COUNTER_BYTES: usize = 256 + 2 * size_of::<Dependency>();
 
-/// How much of a thing has changed. Only a subject has the lower scopes.
+/// Something whose change makes a cached response or caller untrue.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub(super) enum Dependency {
+    Subject(Subject),
+    Version(Subject, Version),
+    Id(ContextName, SchemaId),
+    Guid(Guid),
+    /// The associations of the topics of this name.
+    Associations(String),
+    Policy,
+    ApiKey(KeyId),
+}
+
+impl Dependency {
+    fn heap_bytes(&self) -> usize {
+        match self {
+            Self::Subject(subject) | Self::Version(subject, _) => {
+                subject.context().as_str().len() + subject.name().len()
+            }
+            Self::Id(context, _) => context.as_str().len(),
+            Self::Associations(name) => name.len(),
+            Self::Guid(_) | Self::Policy | Self::ApiKey(_) => 0,
+        }
+    }
+}
+
+/// How much of a dependency has changed. Only a subject has the lower scopes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ChangeScope {
     Settings,
@@ -27,7 +53,7 @@ pub(super) enum ChangeScope {
 pub(super) struct ChangeCounter {
     /// The revision at which a change was last read.
     changed_at: [u64; 3],
-    /// The commits of this process, and the times that the thing was found missing.
+    /// The commits of this process, and the times that the dependency was found missing.
     events: [u64; 3],
     summary: Option<VersionSummary>,
     /// The revision of the last commit of this process, whose changes are noted exactly.
@@ -103,14 +129,14 @@ impl ChangeCounter {
     }
 }
 
-/// The counters that anything holds, by the names of their things.
+/// The counters that any read set holds.
 #[derive(Debug, Default)]
-pub(super) struct ChangeCounters(Mutex<HashMap<Box<str>, Weak<Mutex<ChangeCounter>>>>);
+pub(super) struct ChangeCounters(Mutex<HashMap<Dependency, Weak<Mutex<ChangeCounter>>>>);
 
 impl ChangeCounters {
-    fn counter(&self, name: &str) -> Arc<Mutex<ChangeCounter>> {
+    fn counter(&self, dependency: &Dependency) -> Arc<Mutex<ChangeCounter>> {
         let mut counters = lock(&self.0);
-        if let Some(counter) = counters.get(name).and_then(Weak::upgrade) {
+        if let Some(counter) = counters.get(dependency).and_then(Weak::upgrade) {
             return counter;
         }
         if counters.len() == counters.capacity() {
@@ -119,32 +145,35 @@ impl ChangeCounters {
             counters.reserve(living);
         }
         let counter = Arc::default();
-        counters.insert(name.into(), Arc::downgrade(&counter));
+        counters.insert(dependency.clone(), Arc::downgrade(&counter));
         counter
     }
 
-    pub(super) fn change(&self, name: &str, change: impl FnOnce(&mut ChangeCounter)) {
-        let counter = lock(&self.0).get(name).and_then(Weak::upgrade);
+    pub(super) fn change(&self, dependency: &Dependency, change: impl FnOnce(&mut ChangeCounter)) {
+        let counter = lock(&self.0).get(dependency).and_then(Weak::upgrade);
         if let Some(counter) = counter {
             change(&mut lock(&counter));
         }
     }
 
-    pub(super) fn note_missing(&self, name: &str) {
-        self.change(name, |counter| counter.note_event(ChangeScope::Whole));
+    pub(super) fn note_missing(&self, dependency: &Dependency) {
+        self.change(dependency, |counter| counter.note_event(ChangeScope::Whole));
     }
 
-    pub(super) fn names_after(&self, prefix: &str) -> Vec<Box<str>> {
-        lock(&self.0).keys().filter(|name| name.starts_with(prefix)).cloned().collect()
+    pub(super) fn api_keys(&self) -> Vec<KeyId> {
+        lock(&self.0)
+            .keys()
+            .filter_map(|dependency| if let Dependency::ApiKey(id) = dependency { Some(*id) } else { None })
+            .collect()
     }
 }
 
-/// The things that a response or a caller was read from, as they were then.
+/// The dependencies of a response or a caller, as they were then.
 #[derive(Debug, Default)]
 pub struct ReadSet {
     /// A request reads the items of its caller along with its own, but its response is for other callers too.
     pub(super) is_of_caller: bool,
-    held: Mutex<BTreeMap<Box<str>, ReadEntry>>,
+    held: Mutex<BTreeMap<Dependency, ReadEntry>>,
 }
 
 #[derive(Debug)]
@@ -182,43 +211,46 @@ impl ReadSet {
 
     /// Whether the process has seen no change of the policy.
     pub(crate) fn has_same_policy(&self) -> bool {
-        lock(&self.held).get(POLICY_PK).is_none_or(|held| held.has_no_change_of(ChangeScope::Whole))
+        lock(&self.held).get(&Dependency::Policy).is_none_or(|held| held.has_no_change_of(ChangeScope::Whole))
     }
 
     /// Whether the process has seen no change of anything but the policy.
     pub(crate) fn is_unchanged_except_policy(&self) -> bool {
-        lock(&self.held).iter().all(|(name, held)| &**name == POLICY_PK || held.has_no_change_of(ChangeScope::Latest))
+        lock(&self.held)
+            .iter()
+            .all(|(dependency, held)| *dependency == Dependency::Policy || held.has_no_change_of(ChangeScope::Latest))
     }
 
     /// About the bytes that it has on the heap.
     pub fn memory(&self) -> usize {
-        lock(&self.held).keys().map(|name| COUNTER_BYTES + 2 * name.len()).sum::<usize>() + 2 * COUNTER_BYTES
+        lock(&self.held).keys().map(|dependency| COUNTER_BYTES + 2 * dependency.heap_bytes()).sum::<usize>()
+            + 2 * COUNTER_BYTES
     }
 
     fn has_no_change_of(&self, scope: ChangeScope) -> bool {
         lock(&self.held).values().all(|held| held.has_no_change_of(scope))
     }
 
-    pub(super) fn hold(&self, counters: &ChangeCounters, name: &str) {
+    pub(super) fn hold(&self, counters: &ChangeCounters, dependency: &Dependency) {
         let mut held = lock(&self.held);
-        if !held.contains_key(name) {
-            let counter = counters.counter(name);
+        if !held.contains_key(dependency) {
+            let counter = counters.counter(dependency);
             let events = lock(&counter).events;
-            held.insert(name.into(), ReadEntry { counter, events, revision: None, has_versions: false });
+            held.insert(dependency.clone(), ReadEntry { counter, events, revision: None, has_versions: false });
         }
     }
 
     /// From here on, the counter of a version tells what becomes of it. A commit of this process during its read may have missed that
     /// counter, and then any change of the subject counts.
-    pub(super) fn depend_on_versions(&self, subject: &str, own_commits: u64) {
+    pub(super) fn depend_on_versions(&self, subject: &Dependency, own_commits: u64) {
         if let Some(held) = lock(&self.held).get_mut(subject) {
             let at = ChangeScope::Latest as usize;
             held.has_versions = lock(&held.counter).events[at] == held.events[at] + own_commits;
         }
     }
 
-    pub(super) fn note_read(&self, name: &str, revision: u64) {
-        if let Some(held) = lock(&self.held).get_mut(name) {
+    pub(super) fn note_read(&self, dependency: &Dependency, revision: u64) {
+        if let Some(held) = lock(&self.held).get_mut(dependency) {
             held.revision.get_or_insert(revision);
         }
     }

@@ -1,61 +1,65 @@
-//! What each read and commit of a process shows of the things that have counters.
+//! Invalidates the responses that are kept for an outage (stale-if-error).
+//!
+//! A cached response remembers the subjects, versions and ids that it was read from. If a later read or write of this process shows
+//! that one has changed, the response is no longer served. For example:
+//!
+//! 1. The process caches version 1 of `orders`, and its latest version. Both read sets hold the subject, at revision 7.
+//! 2. Another process registers version 2, and this process reads the head at revision 8. The head has only grown, so the change has
+//!    [`ChangeScope::Latest`]. In an outage, version 1 would still be served, but the latest version would not.
+//! 3. Another process deletes a version, and this process reads the head at revision 9. A head does not say which version is gone, so
+//!    the change has [`ChangeScope::Whole`], and neither response is served.
 
-use super::change_counters::{ChangeCounters, ChangeScope, ReadSet};
+use super::change_counters::{ChangeCounters, ChangeScope, Dependency, ReadSet};
 use crate::codec::Vault;
 use crate::keyring::SealPlace;
-use crate::protocol::key::unescape;
-use crate::schemas::key::guid_pk;
+use crate::protocol::parse_key::Partition;
 use crate::subjects::directory::{ALIAS, STATE, state_of};
 use crate::subjects::head::{DELETED_THROUGH, PURGE_REVISION, REVISION};
-use crate::subjects::key::HEAD;
-use crate::table::attributes::{Attributes, text};
+use crate::table::attributes::{Attributes, schema_id, text, version};
 use crate::table::{Address, Change, Edit, Found, Item, Range, Test, Write};
-use crate::verify::subject_of;
-use crate::versions::key::VERSION_PREFIX;
 use crate::versions::row::{CREATED_AT_REVISION, DELETED, GUID, ID, NUMBER};
 use crate::{Head, Key, Store, StoreError};
-use registrar_model::{ContextName, Guid, Subject};
+use registrar_model::{Guid, Subject};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Partition {
-    Subject,
-    Directory,
-    Schema,
-    Associations,
-    Policy,
-    Key,
-}
-
-/// The kind of a partition, and the name of its counter, which all its copies share.
-fn partition(pk: &str) -> Option<(Partition, &str)> {
-    let without_copy = pk.rsplit_once('/').map_or(pk, |(name, _)| name);
-    let mut parts = pk.split('/');
-    match (parts.next()?, parts.next(), parts.next()) {
-        ("POL", ..) => Some((Partition::Policy, without_copy)),
-        ("KEY", _, Some(_)) => Some((Partition::Key, without_copy)),
-        ("AN", ..) => Some((Partition::Associations, pk)),
-        (first, ..) if first != "G" && !first.starts_with('.') => None,
-        ("G", ..) | (_, Some("I"), _) => Some((Partition::Schema, pk)),
-        (_, Some("S"), _) => Some((Partition::Subject, pk)),
-        (_, Some("D"), _) => Some((Partition::Directory, pk)),
-        _ => None,
+/// What a response depends on if it reads from a partition. The match is exhaustive, so that a new kind of partition needs a decision.
+fn dependency_of(pk: &str) -> Option<Dependency> {
+    match Partition::parse(pk)? {
+        Partition::Subject(subject) => Some(Dependency::Subject(subject)),
+        Partition::Schema(context, id) => Some(Dependency::Id(context, id)),
+        Partition::Guid(guid) => Some(Dependency::Guid(guid)),
+        Partition::ResourcesByName(name) => Some(Dependency::Associations(name)),
+        Partition::Policy | Partition::Epoch(_) => Some(Dependency::Policy),
+        Partition::KeyCopy(id, _) => Some(Dependency::ApiKey(id)),
+        Partition::Fingerprint(..)
+        | Partition::Share(..)
+        | Partition::Directory(_)
+        | Partition::Associated(_)
+        | Partition::SearchHints(_)
+        | Partition::Counters(_)
+        | Partition::Chunk(..)
+        | Partition::Settings(..)
+        | Partition::Intents(_)
+        | Partition::Namesakes(_)
+        | Partition::Contexts
+        | Partition::Resource(_)
+        | Partition::ResourcesByNamespace(_)
+        | Partition::Namespaces
+        | Partition::Keks
+        | Partition::Deks(_)
+        | Partition::ApiKeys
+        | Partition::KeyUses
+        | Partition::ResponseEpoch(_)
+        | Partition::Exporters
+        | Partition::ExportMarks(_)
+        | Partition::Notes(_)
+        | Partition::Events
+        | Partition::EventsCopied(_)
+        | Partition::Feed(_)
+        | Partition::Counts(_)
+        | Partition::Layout => None,
     }
-}
-
-fn version_name(pk: &str, number: u64) -> String {
-    format!("{pk}/{number}")
-}
-
-fn version_at(Address { pk, sk }: &Address) -> Option<String> {
-    Some(version_name(pk, sk.strip_prefix(VERSION_PREFIX)?.parse().ok()?))
-}
-
-/// The name of the counter of the subject in an entry of the directory.
-fn listed_subject(pk: &str, sk: &str) -> Option<String> {
-    let context = ContextName::parse(&unescape(pk.split('/').next()?))?;
-    Some(Key::Head(Subject::new(context, sk.strip_prefix('=')?)).pk())
 }
 
 fn sets(write: &Write, attribute: &str) -> bool {
@@ -66,24 +70,23 @@ fn sets(write: &Write, attribute: &str) -> bool {
     }
 }
 
-/// The counters that a write moves.
-fn changed_by(write: &Write) -> Vec<(String, ChangeScope)> {
-    let Address { pk, sk } = &write.address;
-    let Some((kind, name)) = partition(pk) else { return Vec::new() };
-    let whole = |name: String| (name, ChangeScope::Whole);
-    match kind {
-        _ if matches!(write.change, Change::Check) => Vec::new(),
-        Partition::Subject if sk == HEAD && !sets(write, DELETED_THROUGH) && !sets(write, PURGE_REVISION) => {
-            vec![(name.to_owned(), ChangeScope::Settings)]
+/// What a write changes. Ids and guids are not among that, because they go only with their last version.
+fn changed_by(key: &Key, write: &Write) -> Vec<(Dependency, ChangeScope)> {
+    let whole = |dependency| vec![(dependency, ChangeScope::Whole)];
+    match key.clone() {
+        Key::Head(subject) if sets(write, DELETED_THROUGH) || sets(write, PURGE_REVISION) => {
+            whole(Dependency::Subject(subject))
         }
-        Partition::Subject if sk != HEAD => version_at(&write.address)
-            .map_or_else(Vec::new, |version| vec![whole(version), (name.to_owned(), ChangeScope::Latest)]),
-        Partition::Directory if sets(write, ALIAS) => Vec::from_iter(listed_subject(pk, sk).map(whole)),
-        // An id goes only with its last version.
-        Partition::Directory | Partition::Schema => Vec::new(),
-        Partition::Subject | Partition::Associations | Partition::Policy | Partition::Key => {
-            vec![whole(name.to_owned())]
-        }
+        Key::Head(subject) => vec![(Dependency::Subject(subject), ChangeScope::Settings)],
+        Key::Version(subject, version) => vec![
+            (Dependency::Version(subject.clone(), version), ChangeScope::Whole),
+            (Dependency::Subject(subject), ChangeScope::Latest),
+        ],
+        Key::Directory(subject) if sets(write, ALIAS) => whole(Dependency::Subject(subject)),
+        Key::ResourceByName(resource) => whole(Dependency::Associations(resource.name)),
+        Key::Policy | Key::Epoch(_) => whole(Dependency::Policy),
+        Key::KeyCopy(id, _) => whole(Dependency::ApiKey(id)),
+        _ => Vec::new(),
     }
 }
 
@@ -101,15 +104,15 @@ impl Store {
     /// Holds the counters before the read, so that a commit of this process beside it is not missed.
     pub(crate) fn before_reading<'a>(&self, partitions: impl Iterator<Item = &'a String>) {
         let Some((counters, read_set)) = self.change_counters().zip(self.read_set.as_ref()) else { return };
-        for (kind, name) in partitions.filter_map(|pk| partition(pk)) {
-            let is_held = match kind {
-                Partition::Policy | Partition::Key => read_set.is_of_caller,
-                Partition::Subject | Partition::Associations => true,
-                // A search of the contexts finds many ids missing that its response does not rest on.
-                Partition::Schema | Partition::Directory => false,
+        for dependency in partitions.filter_map(|pk| dependency_of(pk)) {
+            let is_held = match dependency {
+                Dependency::Policy | Dependency::ApiKey(_) => read_set.is_of_caller,
+                Dependency::Subject(_) | Dependency::Version(..) | Dependency::Associations(_) => true,
+                // A search of the contexts finds many ids missing that its response does not depend on.
+                Dependency::Id(..) | Dependency::Guid(_) => false,
             };
             if is_held {
-                read_set.hold(counters, name);
+                read_set.hold(counters, &dependency);
             }
         }
     }
@@ -117,19 +120,10 @@ impl Store {
     pub(crate) fn record_reads(&self, addresses: &[Address], found: &[Found]) -> Result<(), StoreError> {
         let Some(counters) = self.change_counters() else { return Ok(()) };
         for (address, found) in addresses.iter().zip(found) {
-            match (partition(&address.pk), found) {
-                (_, Found::Item(item)) => self.record_read(counters, &address.pk, item)?,
-                (Some((Partition::Subject, name)), _) if address.sk == HEAD => self.record_head(counters, name, None),
-                (Some((Partition::Subject, _)), _) => {
-                    if let Some(name) = version_at(address) {
-                        counters.note_missing(&name);
-                    }
-                }
-                (Some((Partition::Schema | Partition::Key, name)), _) if address.sk == "#" => {
-                    counters.note_missing(name)
-                }
-                (Some((Partition::Policy, name)), _) => self.record_revision(counters, name, 0),
-                _ => {}
+            match found {
+                Found::Item(item) => self.record_read(counters, &address.pk, item)?,
+                Found::Absent => self.record_absence(counters, address),
+                Found::Unread => {}
             }
         }
         Ok(())
@@ -137,127 +131,159 @@ impl Store {
 
     pub(crate) fn record_page(&self, range: &Range, items: &[Item]) -> Result<(), StoreError> {
         let Some(counters) = self.change_counters() else { return Ok(()) };
-        if items.is_empty() && range.pk.starts_with("G/") && range.prefix.is_empty() && range.after.is_none() {
-            counters.note_missing(&range.pk);
+        let is_partition_empty = items.is_empty() && range.prefix.is_empty() && range.after.is_none();
+        if is_partition_empty && let Some(guid @ Dependency::Guid(_)) = dependency_of(&range.pk) {
+            counters.note_missing(&guid);
         }
         items.iter().try_for_each(|item| self.record_read(counters, &range.pk, item))
     }
 
-    /// Notes the list of all keys.
+    /// Records the list of all API keys. A key that it lacks is revoked.
     pub(crate) fn record_keys(&self, listed: &[Item]) -> Result<(), StoreError> {
         let Some(counters) = self.change_counters() else { return Ok(()) };
-        for name in counters.names_after("KEY/") {
-            match listed.binary_search_by_key(&name.trim_start_matches("KEY/"), Item::sort_key) {
-                Ok(at) => self.record_revision(counters, &name, Attributes::of(&listed[at]).count(REVISION)?),
-                Err(_) => counters.note_missing(&name),
+        for id in counters.api_keys() {
+            let key = Dependency::ApiKey(id);
+            match listed.binary_search_by_key(&Key::ListedKey(id).sk().as_str(), Item::sort_key) {
+                Ok(at) => self.record_revision(counters, &key, Attributes::of(&listed[at]).count(REVISION)?),
+                Err(_) => counters.note_missing(&key),
             }
         }
         Ok(())
+    }
+
+    fn record_absence(&self, counters: &ChangeCounters, address: &Address) {
+        match Key::parse(&address.pk, &address.sk) {
+            Some(Key::Head(subject)) => self.record_head(counters, subject, None),
+            Some(Key::Version(subject, version)) => counters.note_missing(&Dependency::Version(subject, version)),
+            Some(Key::Schema(context, id)) => counters.note_missing(&Dependency::Id(context, id)),
+            Some(Key::KeyCopy(id, _)) => counters.note_missing(&Dependency::ApiKey(id)),
+            Some(Key::Policy | Key::Epoch(_)) => self.record_revision(counters, &Dependency::Policy, 0),
+            _ => {}
+        }
     }
 
     fn record_read(&self, counters: &ChangeCounters, pk: &str, item: &Item) -> Result<(), StoreError> {
-        let Some((kind, name)) = partition(pk) else { return Ok(()) };
-        match kind {
-            Partition::Subject if item.sort_key() == HEAD => self.record_head(counters, name, Some(item)),
-            Partition::Subject if item.get(CREATED_AT_REVISION).is_some() => self.record_row(counters, pk, item, 0)?,
-            Partition::Policy | Partition::Key => {
-                self.record_revision(counters, name, Attributes::of(item).count(REVISION)?);
-            }
-            Partition::Schema => self.read_set.iter().for_each(|read_set| read_set.hold(counters, name)),
-            Partition::Directory if item.get(STATE) == Some(text(state_of(0, None))) => {
-                if let Some(subject) = listed_subject(pk, item.sort_key()) {
-                    counters.change(&subject, |counter| {
-                        if counter.has_live_versions() {
-                            counter.note_event(ChangeScope::Whole);
-                        }
-                    });
+        let Some(key) = Key::parse(pk, item.sort_key()) else { return Ok(()) };
+        let revision = || Attributes::of(item).count(REVISION);
+        match key {
+            Key::Head(subject) => self.record_head(counters, subject, Some(item)),
+            Key::Version(subject, _) | Key::Lookup(subject, _) => self.record_row(counters, &subject, item, 0)?,
+            Key::Policy | Key::Epoch(_) => self.record_revision(counters, &Dependency::Policy, revision()?),
+            Key::KeyCopy(id, _) => self.record_revision(counters, &Dependency::ApiKey(id), revision()?),
+            Key::Schema(..) | Key::Usage(..) | Key::Guid(..) => {
+                if let Some(read_set) = &self.read_set
+                    && let Some(dependency) = dependency_of(pk)
+                {
+                    read_set.hold(counters, &dependency);
                 }
             }
-            Partition::Subject | Partition::Directory | Partition::Associations => {}
+            // The list of subjects shows that this one has no live version.
+            Key::Directory(subject) if item.get(STATE) == Some(text(state_of(0, None))) => {
+                counters.change(&Dependency::Subject(subject), |counter| {
+                    if counter.has_live_versions() {
+                        counter.note_event(ChangeScope::Whole);
+                    }
+                });
+            }
+            _ => {}
         }
         Ok(())
     }
 
-    fn record_head(&self, counters: &ChangeCounters, pk: &str, item: Option<&Item>) {
-        let Some(subject) = subject_of(&(pk.to_owned(), String::new())) else { return };
+    fn record_head(&self, counters: &ChangeCounters, subject: Subject, item: Option<&Item>) {
+        let head = Head::decode(item, &Vault { keys: self.keys(), place: SealPlace::Subject(&subject) });
+        let dependency = Dependency::Subject(subject);
         // The operation reports a head that it cannot read, if it needs that head.
-        let Ok(head) = Head::decode(item, &Vault { keys: self.keys(), place: SealPlace::Subject(&subject) }) else {
-            return counters.note_missing(pk);
-        };
-        counters.change(pk, |counter| counter.note_head(&head));
+        let Ok(head) = head else { return counters.note_missing(&dependency) };
+        counters.change(&dependency, |counter| counter.note_head(&head));
         if let Some(read_set) = &self.read_set {
-            read_set.note_read(pk, head.revision);
+            read_set.note_read(&dependency, head.revision);
         }
     }
 
     /// A version or its lookup row. A later request may find its id or its guid missing, without reading the subject.
-    fn record_row(&self, counters: &ChangeCounters, pk: &str, item: &Item, own_commits: u64) -> Result<(), StoreError> {
+    fn record_row(
+        &self,
+        counters: &ChangeCounters,
+        subject: &Subject,
+        item: &Item,
+        own_commits: u64,
+    ) -> Result<(), StoreError> {
         let row = Attributes::of(item);
-        let name = version_name(pk, row.count(NUMBER)?);
+        let dependency = Dependency::Version(subject.clone(), version(&row, NUMBER)?);
         if let Some(read_set) = &self.read_set {
-            read_set.hold(counters, &name);
-            read_set.depend_on_versions(pk, own_commits);
-            read_set.hold(counters, &format!("{}/I/{}", pk.split('/').next().unwrap_or_default(), row.count(ID)?));
+            read_set.hold(counters, &dependency);
+            read_set.depend_on_versions(&Dependency::Subject(subject.clone()), own_commits);
+            read_set.hold(counters, &Dependency::Id(subject.context().clone(), schema_id(&row, ID)?));
             if item.get(GUID).is_some() {
-                read_set.hold(counters, &guid_pk(Guid(row.digest(GUID)?)));
+                read_set.hold(counters, &Dependency::Guid(Guid(row.digest(GUID)?)));
             }
         }
-        // Every change of a row but a soft delete gives it a new revision.
-        self.record_revision(counters, &name, 2 * row.count(CREATED_AT_REVISION)? + u64::from(row.flag(DELETED)?));
+        // Every change of a row but a soft delete gives it a new revision, so a soft delete counts as half a revision.
+        self.record_revision(
+            counters,
+            &dependency,
+            2 * row.count(CREATED_AT_REVISION)? + u64::from(row.flag(DELETED)?),
+        );
         Ok(())
     }
 
-    fn record_revision(&self, counters: &ChangeCounters, name: &str, revision: u64) {
-        counters.change(name, |counter| counter.note_revision(revision, ChangeScope::Whole));
+    fn record_revision(&self, counters: &ChangeCounters, dependency: &Dependency, revision: u64) {
+        counters.change(dependency, |counter| counter.note_revision(revision, ChangeScope::Whole));
         if let Some(read_set) = &self.read_set {
-            read_set.note_read(name, revision);
+            read_set.note_read(dependency, revision);
         }
     }
 
-    /// Notes a commit when the returned value is dropped: it may have taken effect even if its request was cancelled.
+    /// Records a commit when the returned value is dropped: it may have taken effect even if its request was cancelled.
     pub(crate) fn record_commit(&self, writes: &[Write]) -> Option<RecordedCommit<'_>> {
         let counters = self.change_counters()?;
         let mut changed = BTreeMap::new();
-        for (name, scope) in writes.iter().flat_map(changed_by) {
-            changed.entry(name).and_modify(|known| *known = scope.max(*known)).or_insert(scope);
+        let mut heads_and_versions = Vec::new();
+        for write in writes.iter().filter(|write| !matches!(write.change, Change::Check)) {
+            let Some(key) = Key::parse(&write.address.pk, &write.address.sk) else { continue };
+            for (dependency, scope) in changed_by(&key, write) {
+                changed.entry(dependency).and_modify(|known| *known = scope.max(*known)).or_insert(scope);
+            }
+            if let Key::Head(subject) | Key::Version(subject, _) = key {
+                heads_and_versions.push((subject, write.clone()));
+            }
         }
-        let of_subjects =
-            writes.iter().filter(|write| matches!(partition(&write.address.pk), Some((Partition::Subject, _))));
-        Some(RecordedCommit { store: self, counters, changed, of_subjects: of_subjects.cloned().collect() })
+        Some(RecordedCommit { store: self, counters, changed, heads_and_versions })
     }
 }
 
 pub(crate) struct RecordedCommit<'a> {
     store: &'a Store,
     counters: &'a ChangeCounters,
-    changed: BTreeMap<String, ChangeScope>,
-    of_subjects: Vec<Write>,
+    changed: BTreeMap<Dependency, ChangeScope>,
+    heads_and_versions: Vec<(Subject, Write)>,
 }
 
 impl RecordedCommit<'_> {
-    /// Notes which revisions are this commit's, and lets the response of a registration rest on the new version.
+    /// Records which revisions are this commit's, and lets the response of a registration depend on the new version.
     pub(crate) fn committed(mut self) -> Result<(), StoreError> {
         self.count_changes();
-        for write in self.of_subjects.iter().filter(|write| !matches!(write.change, Change::Check)) {
-            let pk = &write.address.pk;
+        for (subject, write) in &self.heads_and_versions {
             for test in &write.tests {
                 if let Test::Counts(REVISION, before) = test {
-                    self.counters.change(pk, |counter| counter.note_own_revision(before + 1));
+                    self.counters
+                        .change(&Dependency::Subject(subject.clone()), |counter| counter.note_own_revision(before + 1));
                 }
             }
+            // Only a version has a number.
             if sets(write, NUMBER)
-                && version_at(&write.address).is_some()
                 && let Some(row) = write.applied_to(None)?
             {
-                self.store.record_row(self.counters, pk, &row, 1)?;
+                self.store.record_row(self.counters, subject, &row, 1)?;
             }
         }
         Ok(())
     }
 
     fn count_changes(&mut self) {
-        for (name, scope) in std::mem::take(&mut self.changed) {
-            self.counters.change(&name, |counter| counter.note_event(scope));
+        for (dependency, scope) in std::mem::take(&mut self.changed) {
+            self.counters.change(&dependency, |counter| counter.note_event(scope));
         }
     }
 }

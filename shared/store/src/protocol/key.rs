@@ -1,4 +1,5 @@
-//! Where each item lives (`docs/internals/storage.md`). The `key.rs` of each kind of item makes its partition and sort keys.
+//! Where each item lives (`docs/internals/storage.md`). The `key.rs` of each kind of item makes its partition and sort keys, and
+//! `parse_key.rs` reads them back.
 //!
 //! `%`, `/` and `#` in names are escaped, so no subject or context can form another's key. Keys of a context start
 //! with its dot; the few global ones do not.
@@ -65,6 +66,7 @@ impl Scope {
 
 /// The address of one item.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[cfg_attr(test, derive(strum::EnumCount))]
 #[allow(missing_docs, reason = "`items` and docs/internals/storage.md say what each item holds")]
 pub enum Key {
     Head(Subject),
@@ -74,8 +76,8 @@ pub enum Key {
     SearchHint(Subject, Sha256Hash),
     /// That a schema may refer to a version.
     Pin(PinKey),
-    /// What a registration writes beside its transaction, by the subject of the registration.
-    Intent(Subject, IntentId),
+    /// What a registration writes beside its transaction, by the shard of its subject ([`Key::intent`]).
+    Intent(u8, IntentId),
     /// One copy of the guard item of a scope.
     Settings(Scope, u8),
     /// The configurations of a scope, if they are too large for its guard items.
@@ -86,8 +88,8 @@ pub enum Key {
     Drafts(Subject),
     /// The content of one of them.
     Draft(Subject, DraftNumber),
-    /// A subject in the index of those that have drafts.
-    Drafted(Subject),
+    /// A subject in the index of those that have drafts, by its sort key ([`Key::drafted`]).
+    Drafted(String),
     Schema(ContextName, SchemaId),
     Chunk(Sha256Hash, IntentId, u16),
     Usage(Subject, SchemaId, Version),
@@ -129,8 +131,8 @@ pub enum Key {
     Exporter(String),
     /// How far it has come, by its instance.
     ExporterProgress(u64),
-    /// A part of what it has written of a subject.
-    ExportMarks(u64, Subject, u32),
+    /// A part of what it has written of a subject, by the hash of that subject.
+    ExportMarks(u64, Sha256Hash, u32),
     /// The day on which a principal has last fetched a schema.
     Fetch(FetchedSchema, FetchKind, String),
     /// A refused request, by its sort key.
@@ -155,7 +157,7 @@ pub enum Key {
     /// A change in the log, by its number.
     Logged(u64),
     /// How far a consumer of the feed has come, by its kind and name.
-    Progress(&'static str, String),
+    Progress(String, String),
     /// A change that a consumer has given up.
     DeadLetter(String, u64),
     /// One counter of subjects, versions and schemas.
@@ -173,6 +175,16 @@ impl Key {
         Self::Share(subject.context().clone(), hash, Scope::copy_for(subject))
     }
 
+    /// An intent of a registration in a subject.
+    pub fn intent(subject: &Subject, id: IntentId) -> Self {
+        Self::Intent(shard_of(subject), id)
+    }
+
+    /// The entry of a subject in the index of drafts.
+    pub fn drafted(subject: &Subject) -> Self {
+        Self::Drafted(drafted_sk(subject))
+    }
+
     /// The partition key.
     pub fn pk(&self) -> String {
         match self {
@@ -186,7 +198,7 @@ impl Key {
             | Self::Association(subject, ..) => subject_pk(subject),
             Self::Pin(pin) => subject_pk(&pin.target),
             Self::Drafted(_) => DRAFT_INDEX_PK.to_owned(),
-            Self::Intent(subject, _) => intent_pk(shard_of(subject)),
+            Self::Intent(shard, _) => intent_pk(*shard),
             Self::ScopeConfig(scope) => settings_pk(scope, 0),
             Self::Chunk(hash, intent, number) => chunk_pk(*hash, *intent, *number),
             Self::Share(context, hash, copy) => share_pk(context, *hash, *copy),
@@ -250,7 +262,6 @@ impl Key {
             Self::Lookup(_, hash) => lookup_sk(*hash),
             Self::Drafts(_) => DRAFTS.to_owned(),
             Self::Draft(_, number) => draft_sk(*number),
-            Self::Drafted(subject) => drafted_sk(subject),
             Self::SearchHint(subject, hash) => search_hint_sk(subject, *hash),
             Self::Pin(pin) => pin_sk(pin),
             Self::Intent(_, intent) => intent.to_string(),
@@ -271,12 +282,12 @@ impl Key {
             Self::ListedKey(id) | Self::KeyUse(id) => id.to_string(),
             Self::Exporter(name) => exporter_sk(name),
             Self::ExporterProgress(instance) => progress_sk(*instance),
-            Self::ExportMarks(_, subject, part) => numbered(&marks_prefix(subject), *part),
+            Self::ExportMarks(_, subject, part) => numbered(&marks_prefix(*subject), *part),
             Self::Fetch(_, kind, principal) => format!("{}#{principal}", kind.name()),
             Self::Event(_, id) | Self::EventByTime(id) => event_sk(*id),
             Self::Outbox(lane, turn) => lane.outbox_sk(*turn),
             Self::Logged(position) | Self::DeadLetter(_, position) => position_sk(*position),
-            Self::Progress(_, name) | Self::Refusal(name) => name.clone(),
+            Self::Progress(_, name) | Self::Refusal(name) | Self::Drafted(name) => name.clone(),
             Self::TableCounts(counter) => counts_sk(*counter),
             Self::CountsBase => BASE_SK.to_owned(),
             Self::KeyCopy(..)

@@ -5,6 +5,7 @@ pub(crate) mod deadline;
 pub(crate) mod guards;
 pub(crate) mod key;
 pub(crate) mod names;
+pub(crate) mod parse_key;
 pub(crate) mod plan;
 mod query;
 pub(crate) mod read;

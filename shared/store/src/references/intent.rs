@@ -81,7 +81,7 @@ impl Intent {
     }
 
     pub(crate) fn key(&self) -> Key {
-        Key::Intent(self.subject.clone(), self.id)
+        Key::intent(&self.subject, self.id)
     }
 
     /// The keys of its pins.

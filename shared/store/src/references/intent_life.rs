@@ -140,7 +140,7 @@ impl Store {
     /// If the test fails, the intent is closed already, or gone.
     async fn close(&self, subject: &Subject, intent: IntentId) -> Result<(), StoreError> {
         let change = Change::Update(vec![Edit::Set(CLOSED, Value::Flag(true))]);
-        self.update(Key::Intent(subject.clone(), intent), change, Some(Test::Unset(CLOSED))).await?;
+        self.update(Key::intent(subject, intent), change, Some(Test::Unset(CLOSED))).await?;
         Ok(())
     }
 

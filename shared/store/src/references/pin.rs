@@ -1,12 +1,11 @@
 //! The item beside a version that names one of its referrers.
 
 use super::intent::{IntentId, SUBJECT};
-use super::key::PIN_PREFIX;
-use crate::StoreError;
-use crate::protocol::key::NAME_END;
+use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::{Attributes, number, text, version};
 use crate::table::{Change, Item};
 use crate::versions::row::NUMBER;
+use crate::{Key, StoreError};
 use registrar_model::{ContextName, SchemaId, Subject, Version};
 
 /// The parts of the key of a pin, in the order in which pins are sorted.
@@ -43,24 +42,13 @@ impl Pin {
     pub(crate) fn decode(target: &Subject, item: &Item) -> Result<Self, StoreError> {
         let item = Attributes::of(item);
         let sk = item.sort_key();
-        let key = parse_key(target, sk).ok_or_else(|| StoreError::Broken(format!("pin key {sk}")))?;
+        let Some(Key::Pin(key)) = Partition::Subject(target.clone()).key(sk) else {
+            return Err(unexpected_key("pin", sk));
+        };
         Ok(Self {
             subject: Subject::new(key.context.clone(), item.text(SUBJECT)?),
             expected: version(&item, NUMBER)?,
             key,
         })
     }
-}
-
-fn parse_key(target: &Subject, sk: &str) -> Option<PinKey> {
-    let (version, rest) = sk.strip_prefix(PIN_PREFIX)?.split_once('#')?;
-    let (context, rest) = rest.split_once(NAME_END)?;
-    let (id, intent) = rest.split_once('#')?;
-    Some(PinKey {
-        target: target.clone(),
-        version: Version::new(version.parse().ok()?)?,
-        context: ContextName::parse(context)?,
-        id: SchemaId::new(id.parse().ok()?)?,
-        intent: IntentId::parse(intent)?,
-    })
 }

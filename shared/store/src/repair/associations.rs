@@ -5,7 +5,6 @@ use crate::associations::codec::encode_resource;
 use crate::associations::item::BODY;
 use crate::subjects::directory;
 use crate::subjects::head::{ASSOCIATIONS, STRONG};
-use crate::subjects::key::HEAD;
 use crate::table::attributes::binary;
 use crate::{Key, ResourceItem, StoreError};
 use registrar_model::{Association, Lifecycle, Subject};
@@ -19,10 +18,9 @@ impl Mending {
                 live.insert(subject);
             }
         }
-        let heads = self.of_subjects(HEAD).into_iter();
-        let mut lifecycles: BTreeMap<Subject, Vec<Lifecycle>> =
-            heads.map(|(subject, _)| (subject, Vec::new())).collect();
-        for (_, item) in self.select(|pk, _| matches!(pk, ["A", _, _])) {
+        let heads = self.subjects().into_iter();
+        let mut lifecycles: BTreeMap<Subject, Vec<Lifecycle>> = heads.map(|subject| (subject, Vec::new())).collect();
+        for (_, item) in self.select(|key| if let Key::Resource(id) = key { Some(id) } else { None }) {
             let mut item = ResourceItem::decode(&item)?;
             for gone in item.associations.extract_if(.., |association| !live.contains(&association.subject)) {
                 self.note(format!(

@@ -1,7 +1,6 @@
 //! The schema of each id, from any item that still has its text.
 
 use super::mending::Mending;
-use crate::protocol::key::unescape;
 use crate::schemas::item::SchemaHead;
 use crate::table::Item;
 use crate::table::attributes::{Attributes, binary};
@@ -23,19 +22,13 @@ pub(super) struct Content {
     pub(super) schema_type: SchemaType,
 }
 
-/// The id of a schema item or a usage.
-pub(super) fn id_in(pk: &str) -> Option<Id> {
-    let (context, id) = pk.split_once("/I/")?;
-    Some((ContextName::parse(&unescape(context))?, SchemaId::new(id.parse().ok()?)?))
-}
-
 impl Mending {
     /// The schema item decides what an id means. Without one, the version that was written last does.
     pub(super) fn surviving_contents(&self) -> Result<Contents, StoreError> {
         let mut contents = Contents::new();
-        for ((pk, _), item) in self.select(|pk, sk| matches!(pk, [_, "I", _]) && sk == "#") {
-            if let Some(id) = id_in(&pk) {
-                contents.extend(self.whole(item)?.map(|content| (id, content)));
+        for (key, item) in self.known_items() {
+            if let Key::Schema(context, id) = key {
+                contents.extend(self.whole(item.clone())?.map(|content| ((context, id), content)));
             }
         }
         let mut rows = self.rows()?;
@@ -62,10 +55,12 @@ impl Mending {
 
     /// Chunks are written before their transaction, so they outlive its loss.
     fn spare_chunks(&self, hash: Sha256Hash, contents: &Contents) -> Vec<Chunks> {
-        let text = hash.to_string();
         let mut counts: BTreeMap<IntentId, u16> = BTreeMap::new();
-        for ((pk, _), _) in self.select(|pk, _| pk.starts_with(&["C", &text])) {
-            if let Some(intent) = pk.split('/').nth(2).and_then(IntentId::parse) {
+        // The chunks of one content lie together, so only they are parsed.
+        let first = (Key::Chunk(hash, IntentId(0), 0).pk(), String::new());
+        let end = (Key::Chunk(hash, IntentId::LAST, 0).pk(), String::new());
+        for ((pk, sk), _) in self.items.range(first..end) {
+            if let Some(Key::Chunk(_, intent, _)) = Key::parse(pk, sk) {
                 *counts.entry(intent).or_default() += 1;
             }
         }

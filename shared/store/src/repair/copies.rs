@@ -2,27 +2,28 @@
 
 use super::mending::{Mending, count_in};
 use crate::access::policy::SECRET;
-use crate::audit::key::EVENT_PREFIX;
-use crate::drafts::key::DRAFTS;
-use crate::settings::key::CONFIG_SK;
 use crate::subjects::head::{APART, LIVE, REVISION, TOTAL};
-use crate::subjects::key::HEAD;
 use crate::table::Item;
 use crate::table::attributes::number;
-use crate::verify::subject_of;
 use crate::{AuditEvent, COPIES, DekItem, DraftList, KEY_COPIES, Key, KeyItem, Layout, Scope, StoreError, layout};
 use registrar_model::{ChangeKind, KekName};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Mending {
     pub(super) fn mend_copies(&mut self) -> Result<(), StoreError> {
-        let settings = self.select(|pk, _| matches!(pk, ["CFG", _, _]));
-        let contexts = settings.iter().filter_map(|(at, _)| subject_of(at));
-        let scopes: BTreeSet<_> = contexts.map(|subject| Scope::of(subject.context())).chain([Scope::Shared]).collect();
+        let mut scopes = BTreeSet::from([Scope::Shared]);
+        let mut subjects = BTreeSet::new();
+        for (key, _) in self.known_items() {
+            if let Key::Settings(scope, _) | Key::ScopeConfig(scope) = key {
+                scopes.insert(scope);
+            } else if let Key::Head(subject) | Key::SubjectConfig(subject) = key {
+                subjects.insert(subject);
+            }
+        }
         for scope in scopes {
             self.mend_settings(&scope);
         }
-        for (subject, _) in [self.of_subjects(HEAD), self.of_subjects(CONFIG_SK)].concat() {
+        for subject in subjects {
             self.match_config(&Key::Head(subject.clone()), &Key::SubjectConfig(subject.clone()), &subject.to_string());
         }
         if self.store.last_layout() == Layout::Current {
@@ -92,9 +93,9 @@ impl Mending {
     /// A missing copy may be the only sign of a revocation, so it revokes the key.
     fn mend_keys(&mut self) -> Result<(), StoreError> {
         let mut copies: BTreeMap<_, Vec<(KeyItem, Item)>> = BTreeMap::new();
-        for (_, item) in self.select(|pk, _| matches!(pk, ["KEY"] | ["KEY", _, _])) {
-            let key = KeyItem::decode(&item)?;
-            copies.entry(key.id).or_default().push((key, item));
+        for (_, item) in self.known_items().filter(|(key, _)| matches!(key, Key::ListedKey(_) | Key::KeyCopy(..))) {
+            let key = KeyItem::decode(item)?;
+            copies.entry(key.id).or_default().push((key, item.clone()));
         }
         let events = self.events()?;
         let revocations: Vec<_> =
@@ -141,8 +142,8 @@ impl Mending {
     }
 
     fn events(&self) -> Result<Vec<(AuditEvent, Item)>, StoreError> {
-        let items = self.select(|pk, sk| matches!(pk, ["EV", _] | [_, "S", _]) && sk.starts_with(EVENT_PREFIX));
-        items.into_iter().map(|(_, item)| Ok((AuditEvent::decode(&item)?, item))).collect()
+        let items = self.known_items().filter(|(key, _)| matches!(key, Key::Event(..) | Key::EventByTime(_)));
+        items.map(|(_, item)| Ok((AuditEvent::decode(item)?, item.clone()))).collect()
     }
 
     fn mend_events(&mut self) -> Result<(), StoreError> {
@@ -154,7 +155,7 @@ impl Mending {
     }
 
     fn mend_drafts(&mut self) -> Result<(), StoreError> {
-        for (subject, item) in self.of_subjects(DRAFTS).into_iter().filter(|(_, item)| item.sort_key() == DRAFTS) {
+        for (subject, item) in self.select(|key| if let Key::Drafts(subject) = key { Some(subject) } else { None }) {
             let mut list = DraftList::decode(Some(&item))?;
             let key = |number| Key::Draft(subject.clone(), number);
             let gone: Vec<_> = list.entries.extract_if(.., |entry| self.get(&key(entry.number)).is_none()).collect();
@@ -172,12 +173,12 @@ impl Mending {
     /// A DEK without its KEK stays, since records may need it. Creating the KEK and repairing again mends that.
     fn mend_keks(&mut self) -> Result<(), StoreError> {
         let mut counts: BTreeMap<KekName, (u64, u64)> = BTreeMap::new();
-        for ((pk, sk), item) in self.select(|pk, _| matches!(pk, ["KEK"] | ["DEK", ..])) {
-            let of_dek = pk.strip_prefix("DEK/");
-            let Some(name) = KekName::parse(of_dek.unwrap_or(&sk)) else { continue };
-            let (live, total) = counts.entry(name.clone()).or_default();
-            if of_dek.is_some() {
-                let dek = DekItem::decode(&name, &item)?;
+        for (key, item) in self.known_items() {
+            if let Key::Kek(name) = key {
+                counts.entry(name).or_default();
+            } else if let Key::Dek(name) = key {
+                let dek = DekItem::decode(&name.kek, item)?;
+                let (live, total) = counts.entry(name.kek).or_default();
                 *live += dek.live() as u64;
                 *total += dek.versions.len() as u64;
             }

@@ -1,10 +1,9 @@
 //! What follows from the versions that have an id: its schema item, guid, fingerprint, shares and counter.
 
-use super::contents::{Content, Contents, Id, id_in};
+use super::contents::{Content, Contents, Id};
 use super::mending::{Mending, count_in};
-use crate::protocol::key::unescape;
 use crate::references::intent::{CLOSED, INTENT};
-use crate::schemas::counter::{LAST, counter_at};
+use crate::schemas::counter::LAST;
 use crate::schemas::fingerprint::{OPEN_SHARES, TYPE, USES};
 use crate::schemas::item::CHUNKS;
 use crate::table::attributes::{binary, number, text};
@@ -19,14 +18,15 @@ const MOST_LAG: u64 = 100_000;
 impl Mending {
     /// Each id that an item of a schema or a version names.
     pub(super) fn traces_of_ids(&self) -> BTreeSet<Id> {
-        let id = |context: &str, id: u64| {
-            Some((ContextName::parse(&unescape(context))?, SchemaId::new(id.try_into().ok()?)?))
-        };
-        let traces = self.items.iter().filter_map(|((pk, sk), item)| match pk.split('/').collect::<Vec<_>>()[..] {
-            ["G", _] => sk.split_once('#').and_then(|(context, number)| id(context, number.parse().ok()?)),
-            [context, "F", ..] => id(context, count_in(item, ID)),
-            [context, "S", _] if sk.starts_with("V#") || sk.starts_with("L#") => id(context, count_in(item, ID)),
-            _ => id_in(pk),
+        let stored_id = |item| SchemaId::new(count_in(item, ID).try_into().ok()?);
+        let traces = self.known_items().filter_map(|(key, item)| match key {
+            Key::Guid(_, context, id) | Key::Schema(context, id) => Some((context, id)),
+            Key::Usage(subject, id, _) => Some((subject.context().clone(), id)),
+            Key::Fingerprint(context, _) | Key::OtherId(context, ..) | Key::Share(context, ..) => {
+                Some((context, stored_id(item)?))
+            }
+            Key::Version(subject, _) | Key::Lookup(subject, _) => Some((subject.context().clone(), stored_id(item)?)),
+            _ => None,
         });
         traces.collect()
     }
@@ -147,6 +147,12 @@ impl Mending {
     }
 
     fn counters(&self) -> Result<Vec<(ContextName, Counter)>, StoreError> {
-        self.items.iter().filter_map(|((pk, _), item)| counter_at(pk, item).transpose()).collect()
+        let mut counters = Vec::new();
+        for (key, item) in self.known_items() {
+            if let Key::Counter(context, first) = key {
+                counters.push((context, Counter::decode(first, item)?));
+            }
+        }
+        Ok(counters)
     }
 }

@@ -3,11 +3,10 @@
 use super::Repair;
 use crate::codec::Vault;
 use crate::keyring::SealPlace;
+use crate::protocol::parse_key::Partition;
 use crate::table::attributes::number;
 use crate::table::{Change, Item, Value, Write};
 use crate::verify::report::{Address, address};
-use crate::verify::subject_of;
-use crate::versions::key::VERSION_PREFIX;
 use crate::{Head, Items, Key, Store, StoreError, VersionRow};
 use registrar_model::Subject;
 use std::collections::BTreeSet;
@@ -33,21 +32,31 @@ impl Mending {
         self.items.get(&address(key)).cloned()
     }
 
-    /// The items whose partition key, split at its slashes, and sort key pass a test.
-    pub(super) fn select(&self, test: impl Fn(&[&str], &str) -> bool) -> Vec<(Address, Item)> {
-        let passes = |((pk, sk), _): &(&Address, &Item)| test(&pk.split('/').collect::<Vec<_>>(), sk);
-        self.items.iter().filter(passes).map(|(at, item)| (at.clone(), item.clone())).collect()
+    /// The items of the kinds that this release knows, in the order of their addresses.
+    pub(super) fn known_items(&self) -> impl Iterator<Item = (Key, &Item)> {
+        self.items.iter().filter_map(|((pk, sk), item)| Some((Key::parse(pk, sk)?, item)))
     }
 
-    /// The items beside heads whose sort keys begin so.
-    pub(super) fn of_subjects(&self, prefix: &str) -> Vec<(Subject, Item)> {
-        let found = self.select(|pk, sk| matches!(pk, [_, "S", _]) && sk.starts_with(prefix));
-        found.into_iter().filter_map(|(at, item)| Some((subject_of(&at)?, item))).collect()
+    /// Copies the items from whose keys `pick` takes a value, so that the caller can change items meanwhile.
+    pub(super) fn select<T>(&self, pick: impl Fn(Key) -> Option<T>) -> Vec<(T, Item)> {
+        self.known_items().filter_map(|(key, item)| Some((pick(key)?, item.clone()))).collect()
+    }
+
+    /// The subjects that have a head.
+    pub(super) fn subjects(&self) -> Vec<Subject> {
+        self.known_items()
+            .filter_map(|(key, _)| if let Key::Head(subject) = key { Some(subject) } else { None })
+            .collect()
     }
 
     pub(super) fn rows(&self) -> Result<Vec<(Subject, VersionRow)>, StoreError> {
-        let decode = |(subject, item)| Ok((subject, VersionRow::decode(&item)?));
-        self.of_subjects(VERSION_PREFIX).into_iter().map(decode).collect()
+        let mut rows = Vec::new();
+        for (key, item) in self.known_items() {
+            if let Key::Version(subject, _) = key {
+                rows.push((subject, VersionRow::decode(item)?));
+            }
+        }
+        Ok(rows)
     }
 
     pub(super) fn head(&self, subject: &Subject) -> Result<Head, StoreError> {
@@ -111,17 +120,28 @@ impl Mending {
 
     /// Removes the items of derived kinds that nothing needs. An item of an unknown kind stays.
     pub(super) fn remove_underived(&mut self) {
-        let derived = self.select(|pk, sk| match pk {
-            [context, "S", _] if context.starts_with('.') => {
-                ["L#", "R#", "A#", "DR#"].iter().any(|kind| sk.starts_with(kind))
-            }
-            [context, "I" | "F" | "D", ..] => context.starts_with('.'),
-            ["C" | "G" | "N" | "AN" | "AS", _, ..] => true,
-            _ => false,
-        });
-        for (at, _) in derived.iter().filter(|(at, _)| !self.needed.contains(at)) {
-            self.items.remove(at);
+        self.items.retain(|at, _| self.needed.contains(at) || !is_derived(at));
+    }
+}
+
+fn is_derived((pk, sk): &Address) -> bool {
+    match Partition::parse(pk) {
+        Some(subject @ Partition::Subject(_)) => {
+            matches!(subject.key(sk), Some(Key::Lookup(..) | Key::Pin(_) | Key::Association(..) | Key::Draft(..)))
         }
+        Some(
+            Partition::Schema(..)
+            | Partition::Fingerprint(..)
+            | Partition::Share(..)
+            | Partition::Directory(_)
+            | Partition::Associated(_)
+            | Partition::Chunk(..)
+            | Partition::Guid(_)
+            | Partition::Namesakes(_)
+            | Partition::ResourcesByName(_)
+            | Partition::ResourcesByNamespace(_),
+        ) => true,
+        _ => false,
     }
 }
 

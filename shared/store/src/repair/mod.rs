@@ -13,6 +13,7 @@ mod numbers;
 mod rows;
 mod subjects;
 
+use crate::protocol::parse_key::Partition;
 use crate::subjects::head::LOST_THROUGH;
 use crate::table::{Address, Change, Edit, Item, Value, Write};
 use crate::{ContentKeys, Items, Key, Store, StoreError, Target};
@@ -109,8 +110,7 @@ impl Mending {
 /// The items that only a writer changes. Readers note usage, and events expire.
 fn essential(items: &Items) -> impl Iterator<Item = (&(String, String), &Item)> {
     items.iter().filter(|(at, item)| {
-        !crate::fetches::is_of_fetches(&at.0)
-            && !crate::access::invariants::is_note(at)
+        !matches!(Partition::parse(&at.0), Some(Partition::Notes(_) | Partition::KeyUses | Partition::EventsCopied(_)))
             && item.get(crate::audit::EXPIRES).is_none()
     })
 }

@@ -1,10 +1,8 @@
 //! The numbers of lost versions, which no other schema may get: a reference or a client may still name them.
 
 use super::mending::Mending;
-use crate::references::key::PIN_PREFIX;
 use crate::subjects::head::{LOST_THROUGH, REVISION};
-use crate::subjects::key::HEAD;
-use crate::{Key, Pin, StoreError};
+use crate::{Key, StoreError};
 use registrar_model::{Subject, Version};
 use std::collections::BTreeSet;
 
@@ -14,15 +12,16 @@ impl Mending {
     /// The versions that any item tells of, except those of a permanent delete that is under way.
     pub(super) fn traces_of_versions(&self) -> Result<Numbers, StoreError> {
         let mut traces: Numbers = self.witnesses()?.into_iter().map(|one| (one.subject, one.version)).collect();
-        for (subject, item) in self.of_subjects(PIN_PREFIX) {
-            let version = Pin::decode(&subject, &item)?.key.version;
-            traces.insert((subject, version));
+        for (key, _) in self.known_items() {
+            if let Key::Pin(pin) = key {
+                traces.insert((pin.target, pin.version));
+            }
         }
         for (subject, row) in self.rows()? {
             traces.extend(row.targets.into_iter().map(|target| (target.subject, target.version)));
             traces.insert((subject, row.version));
         }
-        for (subject, _) in self.of_subjects(HEAD) {
+        for subject in self.subjects() {
             let head = self.head(&subject)?;
             if head.purge_revision.is_some() {
                 traces.retain(|(other, _)| *other != subject);

@@ -1,18 +1,16 @@
 //! Which versions exist. A version stays if its text has survived, and comes back if another item tells of it.
 
-use super::contents::{Content, Contents, Id, id_in};
+use super::contents::{Content, Contents, Id};
 use super::mending::Mending;
 use super::{LOST_AND_FOUND, RowDescriber};
 use crate::references::codec::encode_targets;
-use crate::schemas::key::USAGE_PREFIX;
 use crate::subjects::head::{PURGE_REVISION, PURGED};
-use crate::subjects::key::HEAD;
 use crate::table::attributes::{binary, number, text};
 use crate::versions::row::{
     CREATED_AT_REVISION, DELETED, DISCRIMINATOR, EQUALITY, GUID, HASH, ID, INLINED, KEEPS_FEATURES, NUMBER, TARGETS,
     WRITTEN, encode_discriminator,
 };
-use crate::{Key, Lookup, StoreError, Usage};
+use crate::{Key, Lookup, StoreError};
 use registrar_model::{SchemaId, SchemaType, Subject, Version};
 use std::collections::BTreeSet;
 
@@ -54,7 +52,7 @@ impl Mending {
             let version = free.ok_or_else(|| StoreError::Broken(format!("{subject} has no free version")))?;
             self.rebuild_row(&Witness { subject, version, id: *id, lookup: None }, content, describer).await?;
         }
-        for (subject, _) in self.of_subjects(HEAD) {
+        for subject in self.subjects() {
             self.set(&Key::Head(subject.clone()), PURGE_REVISION, None);
             self.set(&Key::Head(subject), PURGED, None);
         }
@@ -82,13 +80,13 @@ impl Mending {
     /// Lookup rows come first, since they know more.
     pub(super) fn witnesses(&self) -> Result<Vec<Witness>, StoreError> {
         let mut witnesses = Vec::new();
-        for (subject, item) in self.of_subjects("L#") {
-            let lookup = Lookup::decode(&item)?;
+        for (key, item) in self.known_items() {
+            let Key::Lookup(subject, _) = key else { continue };
+            let lookup = Lookup::decode(item)?;
             witnesses.push(Witness { subject, version: lookup.version, id: lookup.id, lookup: Some(lookup) });
         }
-        for ((pk, _), item) in self.select(|_, sk| sk.starts_with(USAGE_PREFIX)) {
-            let Some((context, id)) = id_in(&pk) else { continue };
-            let Usage { subject, version, .. } = Usage::decode(&context, &item)?;
+        for (key, _) in self.known_items() {
+            let Key::Usage(subject, id, version) = key else { continue };
             witnesses.push(Witness { subject, version, id, lookup: None });
         }
         Ok(witnesses)

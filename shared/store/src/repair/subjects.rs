@@ -1,13 +1,13 @@
 //! What follows from the versions of a subject: pins, head, lookup rows, usages and the entries of lists.
 
 use super::mending::Mending;
+use crate::protocol::parse_key::Partition;
 use crate::references::codec::encode_targets;
 use crate::references::intent::INTENT;
 use crate::subjects::directory::{self, ALIAS, HAS_MODE, STATE};
 use crate::subjects::head::{
     HAS_DISABLED, HAS_REFERENCES, HIGHEST, INCOMING_REFERENCES_REVISION, LATEST, LIVE, REVISION, TOTAL,
 };
-use crate::subjects::key::HEAD;
 use crate::table::attributes::{binary, text};
 use crate::versions::delete::lookup_item;
 use crate::versions::lookup::SEVERAL;
@@ -19,9 +19,7 @@ use std::collections::BTreeMap;
 impl Mending {
     pub(super) fn derive_references(&mut self) -> Result<(), StoreError> {
         // No writer runs, so no intent can still commit.
-        for (at, _) in self.select(|pk, _| matches!(pk, ["INT", _])) {
-            self.items.remove(&at);
-        }
+        self.items.retain(|(pk, _), _| !matches!(Partition::parse(pk), Some(Partition::Intents(_))));
         for (subject, mut row) in self.rows()?.into_iter().filter(|(_, row)| !row.targets.is_empty()) {
             let key = Key::Version(subject.clone(), row.version);
             let row_of = |target: &Target| Key::Version(target.subject.clone(), target.version);
@@ -50,8 +48,7 @@ impl Mending {
     }
 
     pub(super) fn derive_subjects(&mut self) -> Result<(), StoreError> {
-        let mut subjects: BTreeMap<_, _> =
-            self.of_subjects(HEAD).into_iter().map(|(subject, _)| (subject, Vec::new())).collect();
+        let mut subjects: BTreeMap<_, _> = self.subjects().into_iter().map(|subject| (subject, Vec::new())).collect();
         for (subject, row) in self.rows()? {
             let usage = Key::Usage(subject.clone(), row.id, row.version);
             if self.need(&usage).packed().is_empty() {

@@ -6,13 +6,14 @@
 use super::dependencies::CacheDependencies;
 use super::observed_epochs::{Moment, ReadAt, Shards};
 use super::{CacheRule, CacheValidator, has_settled, lock};
-use crate::protocol::key::{Key, Scope, unescape};
+use crate::protocol::key::{Key, Scope};
+use crate::protocol::parse_key::Partition;
 use crate::subjects::head::{PURGE_REVISION, REVISION};
 use crate::subjects::key::HEAD;
 use crate::table::attributes::Attributes;
 use crate::table::{Address, Found, Range, limits};
 use crate::{Store, StoreError};
-use registrar_model::{ContextName, Subject};
+use registrar_model::Subject;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
@@ -53,44 +54,39 @@ struct Reads {
     kind: Option<ResponseKind>,
 }
 
-/// The kinds of partitions.
-enum Partition {
+/// The kinds of partitions that the cache tells apart.
+enum TracedPartition {
     Subject(Subject),
     Settings,
     Id,
     Other,
 }
 
-impl Partition {
+impl TracedPartition {
     fn of(pk: &str) -> Self {
-        let mut parts = pk.split('/');
-        match (parts.next(), parts.next(), parts.next()) {
-            (Some("CFG"), ..) => Self::Settings,
-            (Some("G"), ..) => Self::Id,
-            (Some(context), Some("I"), _) if context.starts_with('.') => Self::Id,
-            (Some(context), Some("S"), Some(name)) if context.starts_with('.') => {
-                ContextName::parse(&unescape(context))
-                    .map_or(Self::Other, |context| Self::Subject(Subject::new(context, unescape(name))))
-            }
+        match Partition::parse(pk) {
+            Some(Partition::Settings(..)) => Self::Settings,
+            Some(Partition::Guid(_) | Partition::Schema(..)) => Self::Id,
+            Some(Partition::Subject(subject)) => Self::Subject(subject),
             _ => Self::Other,
         }
     }
 }
 
 impl Reads {
-    fn note_item(&mut self, partition: Partition, address: &Address, found: &Found) -> Result<(), StoreError> {
+    fn note_item(&mut self, partition: TracedPartition, address: &Address, found: &Found) -> Result<(), StoreError> {
         match (partition, found) {
-            (Partition::Subject(subject), Found::Item(head)) if address.sk == HEAD => {
+            (TracedPartition::Subject(subject), Found::Item(head)) if address.sk == HEAD => {
                 let head = Attributes::of(head);
                 let revision = head.count(REVISION)?;
                 let first = *self.subjects.entry(subject).or_default().get_or_insert(revision);
                 // A sweep removes rows without a new revision.
                 self.has_others |= first != revision || head.get(PURGE_REVISION).is_some();
             }
-            (Partition::Subject(subject), _) if address.sk != HEAD => {
+            (TracedPartition::Subject(subject), _) if address.sk != HEAD => {
                 self.subjects.entry(subject).or_default();
             }
-            (Partition::Settings, _) | (Partition::Id, Found::Item(_)) => {}
+            (TracedPartition::Settings, _) | (TracedPartition::Id, Found::Item(_)) => {}
             _ => self.has_others = true,
         }
         Ok(())
@@ -100,12 +96,12 @@ impl Reads {
 impl Trace {
     pub(crate) fn note_range(&self, range: &Range) {
         let mut reads = lock(&self.reads);
-        match Partition::of(&range.pk) {
-            Partition::Subject(subject) => {
+        match TracedPartition::of(&range.pk) {
+            TracedPartition::Subject(subject) => {
                 reads.subjects.entry(subject).or_default();
             }
-            Partition::Id => reads.has_users = true,
-            Partition::Settings | Partition::Other => reads.has_others = true,
+            TracedPartition::Id => reads.has_users = true,
+            TracedPartition::Settings | TracedPartition::Other => reads.has_others = true,
         }
     }
 
@@ -114,10 +110,10 @@ impl Trace {
     }
 
     /// The epochs of these partitions that the process has not seen yet.
-    fn unknown_epochs(&self, partitions: &[Partition]) -> Shards {
+    fn unknown_epochs(&self, partitions: &[TracedPartition]) -> Shards {
         let epochs = lock(&self.cache_validator.epochs);
         let shards = partitions.iter().filter_map(|partition| match partition {
-            Partition::Subject(subject) => Some(Scope::copy_for(subject)),
+            TracedPartition::Subject(subject) => Some(Scope::copy_for(subject)),
             _ => None,
         });
         shards.filter(|&shard| epochs.wants(shard, self.began.millis)).fold(Shards::default(), Shards::with)
@@ -157,7 +153,8 @@ impl Store {
 
     /// Reads a batch, and with it the epochs that the process needs to keep such a response later.
     pub(crate) async fn read_traced(&self, trace: &Trace, addresses: &[Address]) -> Result<Vec<Found>, StoreError> {
-        let partitions: Vec<Partition> = addresses.iter().map(|address| Partition::of(&address.pk)).collect();
+        let partitions: Vec<TracedPartition> =
+            addresses.iter().map(|address| TracedPartition::of(&address.pk)).collect();
         // Key and policy may join the batch as well.
         let room = limits::MAX_READS.saturating_sub(addresses.len() + 2);
         let shards: Vec<u8> = trace.unknown_epochs(&partitions).iter().take(room).collect();

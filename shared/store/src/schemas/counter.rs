@@ -3,8 +3,9 @@
 //! Each is an item of its own, known by the first id of its range. So writers with different ranges never write the same
 //! item: replication between regions replaces whole items, and a counter must never go back (`docs/operate/regions.md`).
 
-use super::key::{COUNTER_PREFIX, counted_from, counter_pk};
+use super::key::{COUNTER_PREFIX, counter_pk};
 use crate::protocol::key::Key;
+use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::Attributes;
 use crate::table::{Change, Edit, Item, Range, Test};
 use crate::{ProtocolStep, Store, StoreError};
@@ -22,6 +23,10 @@ pub struct Counter {
 }
 
 impl Counter {
+    pub(crate) fn decode(first: SchemaId, item: &Item) -> Result<Self, StoreError> {
+        Ok(Self { first, last: Attributes::of(item).number(LAST)? })
+    }
+
     /// Whether the counter begins at or below an id, and has passed it.
     pub fn has_passed(self, id: SchemaId) -> bool {
         self.first <= id && u64::from(id.get()) <= self.last
@@ -107,24 +112,14 @@ impl Store {
 
     /// All counters of a context, by the first ids of their ranges.
     pub async fn counters(&self, context: &ContextName) -> Result<Vec<Counter>, StoreError> {
-        self.query(Range::all(counter_pk(context), COUNTER_PREFIX)).await?.iter().map(counter).collect()
+        let decode = |item: &Item| match Partition::Counters(context.clone()).key(item.sort_key()) {
+            Some(Key::Counter(_, first)) => Counter::decode(first, item),
+            _ => Err(unexpected_key("counter", item.sort_key())),
+        };
+        self.query(Range::all(counter_pk(context), COUNTER_PREFIX)).await?.iter().map(decode).collect()
     }
 
     fn counter(&self, context: &ContextName) -> Key {
         Key::Counter(context.clone(), self.id_range().first())
     }
-}
-
-fn counter(item: &Item) -> Result<Counter, StoreError> {
-    let item = Attributes::of(item);
-    let sk = item.sort_key();
-    let first = counted_from(sk).ok_or_else(|| StoreError::Broken(format!("counter key {sk}")))?;
-    Ok(Counter { first, last: item.number(LAST)? })
-}
-
-/// The counter in an item of a scan, if it is one.
-pub(crate) fn counter_at(pk: &str, item: &Item) -> Result<Option<(ContextName, Counter)>, StoreError> {
-    let context = pk.strip_suffix("/N").filter(|context| context.starts_with('.') && !context.contains('/'));
-    let context = context.and_then(|context| ContextName::parse(&crate::protocol::key::unescape(context)));
-    context.map(|context| Ok((context, counter(item)?))).transpose()
 }

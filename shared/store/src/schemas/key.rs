@@ -51,11 +51,3 @@ pub(crate) fn counter_pk(context: &ContextName) -> String {
 pub(crate) fn counter_sk(first: SchemaId) -> String {
     if first == SchemaId::FIRST { COUNTER_PREFIX.to_owned() } else { format!("{COUNTER_PREFIX}{:010}", first.get()) }
 }
-
-/// The first id of the range that a counter's sort key is of.
-pub(crate) fn counted_from(sk: &str) -> Option<SchemaId> {
-    match sk.strip_prefix(COUNTER_PREFIX)? {
-        "" => Some(SchemaId::FIRST),
-        first => first.parse().ok().and_then(SchemaId::new),
-    }
-}

@@ -5,8 +5,7 @@ use super::fingerprint::{Fingerprint, Share};
 use super::item::{Chunks, SchemaHead, SchemaItem};
 use super::key::{USAGE_PREFIX, guid_pk, schema_pk, usage_prefix, usages_of};
 use super::usage::Usage;
-use crate::contexts::reads::context_name;
-use crate::protocol::key::unescape;
+use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::{Attributes, wrong};
 use crate::table::{Address, Consistency, Item, Range};
 use crate::versions::row::{BODY, HASH};
@@ -171,16 +170,15 @@ impl Store {
     /// Where a content has an id, sorted by context and id.
     pub async fn guid(&self, guid: Guid) -> Result<Vec<(ContextName, SchemaId)>, StoreError> {
         let items = self.query(Range::all(guid_pk(guid), ".")).await?;
-        let mut ids = items.iter().map(context_and_id).collect::<Result<Vec<_>, _>>()?;
+        let mut ids = items.iter().map(|item| context_and_id(guid, item)).collect::<Result<Vec<_>, _>>()?;
         ids.sort();
         Ok(ids)
     }
 }
 
-fn context_and_id(item: &Item) -> Result<(ContextName, SchemaId), StoreError> {
-    let text = item.sort_key();
-    let bad = || StoreError::Broken(format!("key part {text}"));
-    let (context, id) = text.split_once('#').ok_or_else(bad)?;
-    let id = id.parse().ok().and_then(SchemaId::new).ok_or_else(bad)?;
-    Ok((context_name(&unescape(context))?, id))
+fn context_and_id(guid: Guid, item: &Item) -> Result<(ContextName, SchemaId), StoreError> {
+    match Partition::Guid(guid).key(item.sort_key()) {
+        Some(Key::Guid(_, context, id)) => Ok((context, id)),
+        _ => Err(unexpected_key("guid", item.sort_key())),
+    }
 }

@@ -1,8 +1,7 @@
 //! Which version of which subject uses an id.
 
-use super::key::USAGE_PREFIX;
 use crate::StoreError;
-use crate::protocol::key::NAME_END;
+use crate::protocol::parse_key::{parse_usage, unexpected_key};
 use crate::table::Item;
 use crate::table::attributes::Attributes;
 use crate::versions::row;
@@ -23,11 +22,7 @@ impl Usage {
     pub(crate) fn decode(context: &ContextName, item: &Item) -> Result<Self, StoreError> {
         let item = Attributes::of(item);
         let sk = item.sort_key();
-        let parsed = sk.strip_prefix(USAGE_PREFIX).and_then(|rest| rest.rsplit_once(NAME_END));
-        let version = parsed.and_then(|(_, number)| number.parse().ok()).and_then(Version::new);
-        let (Some((name, _)), Some(version)) = (parsed, version) else {
-            return Err(StoreError::Broken(format!("usage key {sk}")));
-        };
-        Ok(Self { subject: Subject::new(context.clone(), name), version, written: item.count(row::WRITTEN)? })
+        let (subject, version) = parse_usage(context.clone(), sk).ok_or_else(|| unexpected_key("usage", sk))?;
+        Ok(Self { subject, version, written: item.count(row::WRITTEN)? })
     }
 }

@@ -4,14 +4,14 @@
 //! that removes the row. The store does not know what its tokens mean.
 
 use super::key::{HINT_DIGITS, search_hints_of, search_hints_pk};
-use crate::protocol::key::{Key, NAME_END, unescape};
+use crate::protocol::key::Key;
+use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::protocol::scan::SIDE_BY_SIDE;
 use crate::subjects::head::{PURGE_REVISION, REVISION};
 use crate::subjects::key::shard_of;
 use crate::table::attributes::{Attributes, binary, number};
 use crate::table::{Change, Edit, Item, Outcome, Range, Test};
-use crate::verify::subject_of;
 use crate::{Items, PlanName, ProtocolStep, Store, StoreError, VersionRow};
 use futures_util::future::try_join_all;
 use registrar_model::{ContextName, SchemaContent, Sha256Hash, Subject};
@@ -52,8 +52,8 @@ impl HintGaps {
 /// Compares hints with lookup rows by their keys, which may come in any order.
 #[derive(Debug, Default)]
 pub(crate) struct GapFinder {
-    /// By the digits of the hash.
-    hints: BTreeMap<Subject, BTreeMap<String, Presence>>,
+    /// By the part of the hash that a hint stores.
+    hints: BTreeMap<Subject, BTreeMap<Vec<u8>, Presence>>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -64,20 +64,22 @@ struct Presence {
 
 impl GapFinder {
     pub(crate) fn note(&mut self, address: &(String, String)) {
-        let digits = address.1.strip_prefix("L#").and_then(|hash| hash.get(..HINT_DIGITS));
-        if let Some((digits, subject)) = digits.and_then(|digits| Some((digits, subject_of(address)?))) {
-            self.presence(subject, digits).row = true;
-        } else if let Some((subject, (_, digits))) = hinted_subject(address).zip(address.1.rsplit_once(NAME_END)) {
-            self.presence(subject, digits).hint = true;
+        let (pk, sk) = address;
+        match Key::parse(pk, sk) {
+            Some(Key::Lookup(subject, hash)) => self.presence(subject, hash).row = true,
+            Some(Key::SearchHint(subject, hash)) if hints_pk(&subject) == *pk => {
+                self.presence(subject, hash).hint = true
+            }
+            _ => {}
         }
     }
 
-    fn presence(&mut self, subject: Subject, digits: &str) -> &mut Presence {
-        self.hints.entry(subject).or_default().entry(digits.to_owned()).or_default()
+    fn presence(&mut self, subject: Subject, hash: Sha256Hash) -> &mut Presence {
+        self.hints.entry(subject).or_default().entry(hash.0[..HINT_DIGITS / 2].to_vec()).or_default()
     }
 
     pub(crate) fn subjects_with_gaps(&self) -> Vec<&Subject> {
-        let has_gap = |hints: &BTreeMap<String, Presence>| hints.values().any(|is| is.row != is.hint);
+        let has_gap = |hints: &BTreeMap<Vec<u8>, Presence>| hints.values().any(|is| is.row != is.hint);
         self.hints.iter().filter(|(_, hints)| has_gap(hints)).map(|(subject, _)| subject).collect()
     }
 }
@@ -162,7 +164,7 @@ impl Store {
             }
         }
         for sort_key in stored.into_keys() {
-            repairs.push((hash_in(sort_key)?, Change::Delete));
+            repairs.push((decode_key(subject.context(), sort_key)?.1, Change::Delete));
         }
         Ok(repairs)
     }
@@ -187,22 +189,10 @@ pub(crate) fn tokens_of(hint: &Item) -> Result<&[u8], StoreError> {
     Ok(Attributes::of(hint).optional_binary(TOKENS)?.unwrap_or_default())
 }
 
-/// Returns the name of the subject in the sort key of a hint.
-pub(crate) fn name_in(sort_key: &str) -> Option<&str> {
-    Some(sort_key.strip_prefix('=')?.rsplit_once(NAME_END)?.0)
-}
-
-/// Returns a hash that gives this sort key of a hint.
-fn hash_in(sort_key: &str) -> Result<Sha256Hash, StoreError> {
-    let digits = sort_key.rsplit_once(NAME_END).map(|(_, digits)| digits).filter(|digits| digits.len() == HINT_DIGITS);
-    let half = digits.and_then(|digits| u128::from_str_radix(digits, 16).ok());
-    let half = half.ok_or_else(|| StoreError::Broken(format!("search hint {sort_key:?}")))?.to_be_bytes();
-    Ok(Sha256Hash(std::array::from_fn(|at| half.get(at).copied().unwrap_or(0))))
-}
-
-/// Returns the subject of an item, if it is a hint in its right partition.
-pub(crate) fn hinted_subject((pk, sk): &(String, String)) -> Option<Subject> {
-    let (context, _) = pk.split_once("/T/")?;
-    let subject = Subject::new(ContextName::parse(&unescape(context))?, name_in(sk)?);
-    (hints_pk(&subject) == *pk && hash_in(sk).is_ok()).then_some(subject)
+/// Returns the subject of a hint, and a hash that gives its sort key.
+pub(super) fn decode_key(context: &ContextName, sort_key: &str) -> Result<(Subject, Sha256Hash), StoreError> {
+    match Partition::SearchHints(context.clone()).key(sort_key) {
+        Some(Key::SearchHint(subject, hash)) => Ok((subject, hash)),
+        _ => Err(unexpected_key("search hint", sort_key)),
+    }
 }

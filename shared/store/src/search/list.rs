@@ -1,8 +1,8 @@
 //! The search hints of one context, subject by subject: their partitions, merged.
 
-use super::hints::{name_in, tokens_of};
+use super::hints::{decode_key, tokens_of};
 use super::key::{search_hints_of, search_hints_pk};
-use crate::protocol::key::{Key, NAME_END, SHARDS};
+use crate::protocol::key::{Key, SHARDS};
 use crate::protocol::names::Names;
 use crate::subjects::key::{directory_prefix, shard_of};
 use crate::subjects::list::{Directory, Listing};
@@ -96,10 +96,11 @@ impl SearchHints {
         }
         let ready = partitions.iter_mut().map(|names| &mut names.ready).filter(|ready| !ready.is_empty());
         let Some(first) = ready.min_by(|a, b| java_order(a[0].sort_key(), b[0].sort_key())) else { return Ok(None) };
-        let key = first[0].sort_key();
-        let name = name_in(key).ok_or_else(|| StoreError::Broken(format!("search hint {key:?} lacks {NAME_END:?}")))?;
-        let (subject, mut hints, mut passed) = (Subject::new(self.context.clone(), name), 0, BTreeSet::new());
-        while let Some(item) = first.pop_front_if(|item| name_in(item.sort_key()) == Some(subject.name())) {
+        let (subject, _) = decode_key(&self.context, first[0].sort_key())?;
+        let prefix = search_hints_of(subject.name());
+        let mut hints = 0;
+        let mut passed = BTreeSet::new();
+        while let Some(item) = first.pop_front_if(|item| item.sort_key().starts_with(&prefix)) {
             hints += 1;
             if test(subject.name(), tokens_of(&item)?) {
                 passed.insert(item.sort_key().to_owned());

@@ -1,8 +1,9 @@
 //! The list of a context's subjects.
 
-use crate::StoreError;
+use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::{Attributes, text};
 use crate::table::{Change, Item};
+use crate::{Key, StoreError};
 use registrar_model::{ContextName, Subject};
 
 pub(crate) const STATE: &str = "st";
@@ -40,7 +41,9 @@ impl DirectoryEntry {
     pub(crate) fn decode(context: &ContextName, item: &Item) -> Result<Self, StoreError> {
         let item = Attributes::of(item);
         let sk = item.sort_key();
-        let name = sk.strip_prefix('=').ok_or_else(|| StoreError::Broken(format!("directory key {sk}")))?;
+        let Some(Key::Directory(subject)) = Partition::Directory(context.clone()).key(sk) else {
+            return Err(unexpected_key("directory", sk));
+        };
         let stored = item.optional_text(STATE)?;
         let state = match stored {
             None => None,
@@ -50,13 +53,7 @@ impl DirectoryEntry {
         };
         let alias = item.optional_text(ALIAS)?.map(str::to_owned);
         let is_disabled = stored == Some(ONLY_DISABLED);
-        Ok(Self {
-            subject: Subject::new(context.clone(), name),
-            state,
-            is_disabled,
-            has_mode: item.flag(HAS_MODE)?,
-            alias,
-        })
+        Ok(Self { subject, state, is_disabled, has_mode: item.flag(HAS_MODE)?, alias })
     }
 }
 

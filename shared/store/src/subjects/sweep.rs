@@ -1,7 +1,6 @@
 //! Sweeping the rows of a permanently deleted subject.
 
 use super::head::{PURGE_REVISION, PURGED};
-use super::key::HEAD;
 use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
@@ -9,7 +8,6 @@ use crate::references::plans::release;
 use crate::schemas::uses::{DeletedRow, UseLedger};
 use crate::table::attributes::number;
 use crate::table::{Change, Edit, Test};
-use crate::verify::subject_of;
 use crate::versions::row::CREATED_AT_REVISION;
 use crate::{Gauge, Store, StoreError};
 use registrar_model::{Sha256Hash, Subject};
@@ -57,8 +55,10 @@ impl Store {
     pub async fn unswept_subjects(&self) -> Result<Vec<Subject>, StoreError> {
         let mut subjects = Vec::new();
         self.scan_each(|address, item| {
-            if address.sk == HEAD && item.get(PURGE_REVISION).is_some() {
-                subjects.extend(subject_of(&(address.pk, address.sk)));
+            if item.get(PURGE_REVISION).is_some()
+                && let Some(Key::Head(subject)) = Key::parse(&address.pk, &address.sk)
+            {
+                subjects.push(subject);
             }
             Ok(())
         })

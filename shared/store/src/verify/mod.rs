@@ -3,12 +3,11 @@
 pub(crate) mod report;
 mod scanned;
 
-use crate::contexts::key::CONTEXTS_PK;
 use crate::drafts::index::IndexGaps;
-use crate::protocol::key::unescape;
+use crate::protocol::parse_key::Partition;
 use crate::schemas::invariants::comes_of_imports;
 use crate::table::{Item, Value};
-use crate::{Counts, Gauge, HintGaps, Store, StoreError, TableCounts};
+use crate::{Counts, Gauge, HintGaps, Scope, Store, StoreError, TableCounts};
 use registrar_model::{ContextName, SchemaContent, SchemaId, Sha256Hash, Subject};
 use report::{Invariants, Report};
 use scanned::ScannedTable;
@@ -156,12 +155,12 @@ impl Verification {
 }
 
 /// Returns the subject of an item. The empty name stands for a context, which may have settings and a counter but no subject.
-pub(crate) fn subject_of((pk, sk): &(String, String)) -> Option<Subject> {
-    let (context, name) = match pk.split('/').collect::<Vec<_>>()[..] {
-        [context, "S", name] => (unescape(context), unescape(name)),
-        ["CFG", context, _] | [context, "N"] => (unescape(context), String::new()),
-        [CONTEXTS_PK] => (sk.clone(), String::new()),
+fn subject_of((pk, sk): &(String, String)) -> Option<Subject> {
+    let context = match Partition::parse(pk)? {
+        Partition::Subject(subject) => return Some(subject),
+        Partition::Settings(Scope::Context(context), _) | Partition::Counters(context) => context,
+        Partition::Contexts => ContextName::parse(sk)?,
         _ => return None,
     };
-    Some(Subject::new(ContextName::parse(&context)?, &name))
+    Some(Subject::new(context, ""))
 }

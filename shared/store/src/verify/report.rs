@@ -3,14 +3,12 @@
 //! Everything is read twice: through the store, and by a plain scan, which also finds items that should not exist.
 
 use super::Items;
-use crate::access::invariants::is_note;
 use crate::content_rules::invariants::check_content_rules;
 use crate::counts::invariants::check_counts;
-use crate::feed::key::is_of_feed;
 use crate::protocol::key::SHARDS;
+use crate::protocol::parse_key::Partition;
 use crate::references::invariants::check_references;
 use crate::references::key::intent_pk;
-use crate::search::hints::hinted_subject;
 use crate::settings::invariants::{check_config, check_copies};
 use crate::table::Range;
 use crate::{COPIES, Head, Intent, Key, Layout, Scope, Store, StoreError, VersionRow, counts, layout};
@@ -165,24 +163,28 @@ impl Invariants<'_> {
         }
         check_content_rules(found, report);
         for key in found.keys().filter(|key| !report.expected.contains(key) && !allowed.contains(*key)) {
-            // Hints may exist before and after they are true.
-            if !is_namespace(key)
-                && hinted_subject(key).is_none()
-                && !is_note(key)
-                && !is_of_feed(key)
-                && !stands_alone(key)
-            {
+            if !stands_alone(key) {
                 report.violations.push(format!("left over: {key:?}"));
             }
         }
     }
 }
 
-/// No other item depends on those of exporters and of fetches.
-fn stands_alone((pk, _): &Address) -> bool {
-    crate::exporters::key::is_of_exporters(pk) || crate::fetches::is_of_fetches(pk)
-}
-
-fn is_namespace((pk, sk): &Address) -> bool {
-    sk.strip_prefix('=').is_some_and(|name| address(&Key::Namespace(name.to_owned())).0 == *pk)
+/// Whether an item may exist although no other item calls for it.
+fn stands_alone((pk, sk): &Address) -> bool {
+    match Partition::parse(pk) {
+        // Hints may exist before and after they are true, but only in their own shard.
+        Some(hints @ (Partition::Namespaces | Partition::SearchHints(_))) => {
+            hints.key(sk).is_some_and(|key| key.pk() == *pk)
+        }
+        Some(
+            Partition::KeyUses
+            | Partition::EventsCopied(_)
+            | Partition::Feed(_)
+            | Partition::Exporters
+            | Partition::ExportMarks(_)
+            | Partition::Notes(_),
+        ) => true,
+        _ => false,
+    }
 }
