@@ -1,4 +1,29 @@
-//! Whether the table is down: it is if no call succeeds, not even reads of several other partitions.
+//! The circuit breaker of the table. It opens only if no call succeeds, not even probes of other partitions over new connections.
+//!
+//! # States
+//!
+//! | State | In `BreakerState` | Calls | Next state |
+//! |---|---|---|---|
+//! | closed | neither field below | are sent | probing, after 3 failures in a row or 750 ms of silence |
+//! | probing | `probing` | first attempts are sent, and retries wait | closed at any response; open after 7 steps without one |
+//! | open | `outage` | fail at once | closed when a probe gets a response |
+//!
+//! There is no half-open state in which requests try their luck, because probes do that. A server probes every second. A function is
+//! frozen between requests, so there a request waits for a short probe. So does a request that wakes a paused server.
+//!
+//! # Timeline
+//!
+//! The constants follow from one promise: an outage costs a request at most 3 seconds and 10 calls. For a table that hangs:
+//!
+//! ```text
+//!     0 ms  a call is sent
+//!   750 ms  `watched_call` has counted 3 silent ticks; the first probe is sent, and another at each STEP of 242 ms
+//! 1,234 ms  RECONNECT_STEP: the connection pool is dropped
+//! 2,444 ms  the 7 STEPS are over (10 calls, less the 3 that may fail before the probes); the breaker opens
+//! ```
+//!
+//! Earlier calls keep running meanwhile, so a table that takes 2.2 seconds for each call stays in use. If the table only throttles, it
+//! may be serving other processes, and the probes can continue for 25 `OVERLOAD_STEPS`, or 6 seconds.
 
 use super::{Concurrency, lock};
 use crate::table::{Consistency, Fault, Found, Table};
@@ -50,13 +75,13 @@ pub(super) struct CircuitBreaker {
 struct BreakerState {
     /// How many calls the table has answered.
     responses: u64,
-    /// The failures since the last answer.
+    /// The failures since the last response.
     failures: u32,
     /// When a call last failed, in milliseconds, and why.
     last_failure: Option<(u64, String)>,
     /// How many of these failures were throttling.
     throttled: u32,
-    /// When an answer last followed throttling that was no outage, in milliseconds.
+    /// When a response last followed throttling that was no outage, in milliseconds.
     overloaded: Option<u64>,
     probing: Option<Shared<BoxFuture<'static, ()>>>,
     /// The last probe that a request has begun during the outage.
@@ -105,7 +130,7 @@ impl CircuitBreaker {
         (self.age_of(at) < CAUSE_MEMORY).then_some(cause)
     }
 
-    /// Notes the end of a call, and returns whether the table has answered. A conflict or denied access is an answer.
+    /// Notes the end of a call, and returns whether the table has answered. A conflict or denied access counts as a response.
     pub(super) fn record_result(&self, fault: Option<&Fault>) -> bool {
         let mut state = lock(&self.state);
         if let Some(

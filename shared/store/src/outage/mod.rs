@@ -1,7 +1,13 @@
-//! A table that is down (`docs/operate/outages.md`).
+//! Keeps a process useful while its table is down (`docs/operate/outages.md`).
 //!
-//! `circuit_breaker` decides that it is, and `watched_call` lets each call wait for that verdict instead of trying on. The `change_counters` tell which
-//! cached responses and credentials the process has seen become untrue, so that the others can be used meanwhile.
+//! A circuit breaker makes calls fail fast, and `http` then sends cached responses (stale-if-error) unless they were invalidated.
+//!
+//! | Module | Job |
+//! |---|---|
+//! | `circuit_breaker` | decides whether the table is down, and probes it until it is back |
+//! | `watched_call` | passes each attempt at a call through the breaker |
+//! | `change_counters` | remembers what a cached response or caller was read from, and counts changes of that |
+//! | `invalidation` | turns each read and commit of the process into such changes |
 
 mod change_counters;
 mod circuit_breaker;
