@@ -1,6 +1,7 @@
 """No restore or repair lets a lost id be assigned again."""
 import base64
 import json
+import shlex
 import sys
 from pathlib import Path
 from types import SimpleNamespace
@@ -276,3 +277,11 @@ def test_a_deleted_subject_comes_back_from_a_served_backup(serve, registrar, tmp
     done = registrar("import", "--from", serve("--data", tmp_path / "monday").url, "--only", "a", "--keep-mode", "a", "--url", registry.url)
     assert done.returncode == 0 and registry.get("/subjects/a/versions/1")["id"] == 1, done
     assert registry.register("a", schema(9))["id"] == 3
+
+
+@pytest.mark.usefixtures("lost")
+@pytest.mark.parametrize("wrong", [["--old", "monday"], ["--old", "nowhere"], ["--first-id", "1"]])
+def test_the_command_in_a_refusal_restores(registrar, tmp_path, wrong):
+    advised = registrar("restore", "monday", "--data", "new one", *wrong).stderr.split("`")[-2]
+    done = registrar(*shlex.split(advised.replace(" ID", " 500"))[1:])
+    assert done.returncode == 0 and (tmp_path / "new one/items.db").exists(), done

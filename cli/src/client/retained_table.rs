@@ -61,7 +61,7 @@ fn stack_name(table: &str) -> Option<&str> {
 
 /// Opens the table as a replica, so that nothing is written to a table that the user has not named.
 async fn table_has_schemas(place: &DataPlace) -> Result<bool, Failure> {
-    let store = Box::pin(place.open(0, true)).await?.store;
+    let store = Box::pin(place.open(0, true)).await.map_err(|error| error.to_string())?.store;
     has_schemas(&RegistryClient::InProcess(Box::new(Owner::over(store)?))).await
 }
 

@@ -6,7 +6,8 @@ use crate::output::{Output, note};
 use crate::repair_report;
 use clap::{ArgGroup, Args};
 use registrar_model::SchemaId;
-use registrar_server::{DataPlace, NextIds, Restored, read_keys};
+use registrar_server::{DataPlace, NextIds, RestoreError, Restored, read_keys};
+use registrar_text::shell_word;
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -14,7 +15,7 @@ use std::path::PathBuf;
 #[command(group = ArgGroup::new("place").required(true), group = ArgGroup::new("ids").required(true))]
 #[command(after_help = offline(&["registrar restore monday --data restored --old registrar-data", "registrar restore --table restored --first-id 100000"]))]
 pub(crate) struct Restore {
-    /// A folder that `registrar backup` has made; without it, the data are prepared where they are
+    /// A folder that `registrar backup` has made; without it, the data is restored in place
     #[arg(conflicts_with = "table")]
     backup: Option<PathBuf>,
     /// The new folder
@@ -23,10 +24,10 @@ pub(crate) struct Restore {
     /// A table that DynamoDB has restored
     #[arg(long, value_name = "NAME", group = "place")]
     table: Option<String>,
-    /// The folder or table that was in use last, with its writers stopped; ids go on above all that it has assigned
+    /// The folder or table that was in use until the incident, with its writers stopped; new ids continue above its ids
     #[arg(long, value_name = "DIR|NAME", group = "ids")]
     old: Option<String>,
-    /// The id of the next new schema, if the old data are lost; it must be above all ids that were ever assigned
+    /// The id of the next new schema, if the old data is lost; it must be above all ids that were ever assigned
     #[arg(long, value_name = "ID", group = "ids", value_parser = first_id)]
     first_id: Option<SchemaId>,
     /// The endpoint of DynamoDB, if it is not that of the region
@@ -69,20 +70,26 @@ impl Restore {
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();
         let restore = registrar_server::Restore { backup: self.backup.clone(), place, next_ids, keys };
         let Restored { first_id, repair, paused, needs_key, warnings } =
-            Box::pin(restore.run()).await.map_err(|error| format!("{name} is not restored: {error}"))?;
+            Box::pin(restore.run()).await.map_err(|error| match self.remedy(&error) {
+                Some(remedy) => format!("{name} is not restored: {error}. {remedy}"),
+                None => format!("{name} is not restored: {error}"),
+            })?;
         for warning in &warnings {
             note(&format!("warning: {warning}"));
         }
 
         let mut steps = self.steps_by_hand(&paused);
         if needs_key {
-            steps.push("The old data required authentication, so these do too, but the backup has no API key. Make one with `registrar keys create`.".to_owned());
+            steps.push(format!(
+                "Authentication is required, as in the old data, but the backup has no API key. Run `registrar keys create {} --principal admin --role administrator`.",
+                self.place_flags()
+            ));
         }
         let mut lines = if repair.changed > 0 { repair_report::lines(&repair, false) } else { Vec::new() };
         lines.extend(repair.remaining.iter().cloned());
         lines.push(match first_id {
             Some(id) => format!("{name} is restored; new schemas get ids from {id}"),
-            None => format!("{name} is restored; each id range goes on where the old data stopped"),
+            None => format!("{name} is restored; each id range continues where the old data stopped"),
         });
         lines.push("What is left for you:".to_owned());
         lines.extend(steps.iter().map(|step| format!("- {step}")));
@@ -91,8 +98,42 @@ impl Restore {
         if repair.remaining.is_empty() {
             Ok(())
         } else {
-            Err(Exit::Finding.because("the data have damage that no repair mends"))
+            Err(Exit::Finding.because("the data has damage that cannot be repaired; restore an earlier backup"))
         }
+    }
+
+    /// The flags that name the restored data, as a shell reads them.
+    fn place_flags(&self) -> String {
+        let data = self.data.as_ref().map(|folder| folder.display().to_string());
+        let flags =
+            [("--data", &data), ("--table", &self.table), ("--endpoint", &self.endpoint), ("--region", &self.region)];
+        let given =
+            flags.into_iter().filter_map(|(flag, value)| Some(format!("{flag} {}", shell_word(value.as_ref()?))));
+        given.collect::<Vec<_>>().join(" ")
+    }
+
+    /// What to run after a refusal of `--old` or `--first-id`.
+    fn remedy(&self, error: &RestoreError) -> Option<String> {
+        let first_step = match error {
+            RestoreError::OldIsBackup { .. } | RestoreError::NoSuccessor { .. } => {
+                "--old must name the data that was in use until the incident. If it does, or if that data is lost, run"
+            }
+            RestoreError::OldUnreadable { .. } => {
+                "If it is still in use, stop its writers and try again. If it is lost, run"
+            }
+            RestoreError::OldDamaged { .. }
+            | RestoreError::FirstIdAssigned { .. }
+            | RestoreError::FirstIdBelowRange { .. } => "Run",
+            _ => return None,
+        };
+        let mut words = vec!["registrar restore".to_owned()];
+        words.extend(self.backup.iter().map(|backup| shell_word(&backup.to_string_lossy())));
+        words.push(self.place_flags());
+        words.extend(self.key_file.iter().map(|file| format!("--key-file {}", shell_word(&file.to_string_lossy()))));
+        Some(format!(
+            "{first_step} `{} --first-id ID` with an ID above all ids that were ever assigned",
+            words.join(" ")
+        ))
     }
 
     fn steps_by_hand(&self, paused: &[String]) -> Vec<String> {
@@ -114,7 +155,7 @@ impl Restore {
             ));
         }
         steps.extend(self.table.iter().map(|table| {
-            format!("Deploy with ExistingTable={table}. `infra/restore.py protect {table}` turns its backups and expiry on, if they are off.")
+            format!("Deploy with ExistingTable={table}. If its backups or expiry are off, run `python3 infra/restore.py protect {table}`.")
         }));
         steps
     }

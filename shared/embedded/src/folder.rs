@@ -19,8 +19,7 @@ use tokio::sync::Semaphore;
 const SHORT_RANGE_BYTES: usize = 16 << 10;
 /// How many longer ranges are read at a time, on other threads.
 const LONG_RANGES: usize = 2;
-const IS_BACKUP: &str =
-    "the data folder is read-only, because it is a backup; `registrar restore` makes a registry of it";
+const IS_BACKUP: &str = "the data folder is read-only, because it is a backup; to write to it, run `registrar restore BACKUP --data NEW --old ORIGINAL`";
 
 /// The table in a data folder. Calls need a tokio runtime.
 ///

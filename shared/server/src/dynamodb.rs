@@ -1,5 +1,6 @@
 //! The start over DynamoDB: credentials, certificates, and the creation of the table.
 
+use crate::PlaceError;
 use crate::trace::traced;
 use aws_config::{BehaviorVersion, Region, SdkConfig};
 use aws_credential_types::provider::ProvideCredentials;
@@ -13,13 +14,14 @@ use std::time::Duration;
 /// The time between two lines of the log while a table is being created.
 const ROUND: Duration = Duration::from_secs(15);
 
-/// Returns a client with credentials, region and endpoint from the sources that the AWS command line uses. An error is one line.
+/// Returns a client with credentials, region and endpoint from the sources that the AWS command line uses.
 pub(crate) async fn connect(
     table: &str,
     endpoint: Option<String>,
     region: Option<String>,
-) -> Result<(DynamoDb, SdkConfig), String> {
-    let certificates = CaCertificates::from_environment(|name| std::env::var(name).ok())?;
+) -> Result<(DynamoDb, SdkConfig), PlaceError> {
+    let certificates =
+        CaCertificates::from_environment(|name| std::env::var(name).ok()).map_err(PlaceError::CaBundle)?;
     let http_client = certificates.client();
     let load = |region: Option<String>| {
         let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(http_client.clone());
@@ -52,12 +54,12 @@ pub(crate) async fn connect(
 }
 
 /// Decrypts `REGISTRAR_KMS_DATA_KEYS` as a function does, but with the credentials and the region of the table.
-pub(crate) async fn data_keys(config: &SdkConfig, store: &Store) -> Result<Keyring, String> {
+pub(crate) async fn data_keys(config: &SdkConfig, store: &Store) -> Result<Keyring, PlaceError> {
     let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
     if variable(declared::REGISTRAR_KMS_DATA_KEYS.name()).is_none() {
         return Ok(Keyring::default());
     }
-    let source = config.credentials_provider().ok_or("no AWS credentials for KMS")?;
+    let source = config.credentials_provider().ok_or(PlaceError::NoCredentialsForKms)?;
     let credentials = source.provide_credentials().await.map_err(|error| no_credentials(&error))?;
     let lookup = |name: &str| match name {
         "AWS_ACCESS_KEY_ID" => Some(credentials.access_key_id().to_owned()),
@@ -66,7 +68,7 @@ pub(crate) async fn data_keys(config: &SdkConfig, store: &Store) -> Result<Keyri
         "AWS_REGION" => config.region().map(ToString::to_string),
         _ => variable(name),
     };
-    registrar_lambda::keyring(store, &lookup).await.map_err(|error| error.to_string())
+    registrar_lambda::keyring(store, &lookup).await.map_err(PlaceError::DataKeys)
 }
 
 /// Starts a probe every second while the table is down. They overlap, since a table that comes back may be slow.
@@ -78,11 +80,9 @@ pub(crate) async fn keep_probing(store: Store) {
     }
 }
 
-fn no_credentials(error: &dyn Error) -> String {
+fn no_credentials(error: &dyn Error) -> PlaceError {
     let why = std::iter::successors(Some(error), |&error| error.source()).last().unwrap_or(error);
-    format!(
-        "no AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or use a role ({why})"
-    )
+    PlaceError::NoCredentials { cause: why.to_string() }
 }
 
 /// Creates the table unless it can be read. So a process needs the right to create it only if it is missing.

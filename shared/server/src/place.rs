@@ -1,7 +1,7 @@
 //! Opening the data: an embedded table or one in DynamoDB.
 
 use crate::trace::traced;
-use crate::{dynamodb, upgrade};
+use crate::{PlaceError, dynamodb, upgrade};
 use registrar_embedded::{Cached, Folder, ItemCache, Marker, Memory};
 use registrar_http::ServerSettings;
 use registrar_settings::{Declared, Origin, Values, declared};
@@ -59,18 +59,15 @@ impl fmt::Display for DataPlace {
 
 impl DataPlace {
     /// Returns the place that the settings name.
-    pub fn read(values: &Values) -> Result<Self, String> {
-        let (data, in_memory, table) =
-            (&declared::REGISTRAR_DATA, &declared::REGISTRAR_IN_MEMORY, &declared::REGISTRAR_TABLE);
+    pub fn read(values: &Values) -> Result<Self, PlaceError> {
+        let data = &declared::REGISTRAR_DATA;
+        let in_memory = &declared::REGISTRAR_IN_MEMORY;
+        let table = &declared::REGISTRAR_TABLE;
         let in_memory = if values.get(in_memory) { values.label(in_memory) } else { None };
         let chosen: Vec<_> =
             [values.label(data), in_memory.clone(), values.label(table)].into_iter().flatten().collect();
         if chosen.len() > 1 {
-            return Err(format!(
-                "--data, --in-memory and --table exclude each other (also as REGISTRAR_DATA, REGISTRAR_IN_MEMORY and \
-                 REGISTRAR_TABLE); these are set: {}",
-                chosen.join("; ")
-            ));
+            return Err(PlaceError::SeveralPlaces(chosen));
         }
         let Some(name) = values.get(table) else {
             refuse_flags_of_table(values)?;
@@ -84,10 +81,10 @@ impl DataPlace {
         })
     }
 
-    /// Opens the data, with a cache of `cache_bytes` if no other process can write to it. An error is one line.
-    pub async fn open(&self, cache_bytes: usize, is_replica: bool) -> Result<Opened, String> {
+    /// Opens the data, with a cache of `cache_bytes` if no other process can write to it.
+    pub async fn open(&self, cache_bytes: usize, is_replica: bool) -> Result<Opened, PlaceError> {
         if is_replica && matches!(self, Self::Table { create: true, .. }) {
-            return Err("--create-table and REGISTRAR_REPLICA exclude each other".to_owned());
+            return Err(PlaceError::CreateReplica);
         }
         let mut opened = self.connect(cache_bytes).await?;
         opened.is_read_only |= is_replica;
@@ -97,20 +94,20 @@ impl DataPlace {
         } else {
             opened.store.check_layout(!is_replica).await
         };
-        checked.map_err(|error| format!("{self}: {error}"))?;
+        checked.map_err(|error| self.store_error(error))?;
         Ok(opened)
     }
 
     /// As [`DataPlace::open`]. A folder also gets the counts and search hints that it lacks, which needs the keys of its contents.
-    pub(crate) async fn open_to_serve(&self, settings: &ServerSettings, keys: Keyring) -> Result<Opened, String> {
+    pub(crate) async fn open_to_serve(&self, settings: &ServerSettings, keys: Keyring) -> Result<Opened, PlaceError> {
         let cache_bytes = settings.http.values.get(&declared::REGISTRAR_CACHE_BYTES);
         let range = settings.http.values.origin(&declared::REGISTRAR_ID_RANGE).map(|_| settings.registry.id_range);
         if range.is_none() && matches!(self, Self::Folder(folder) if Marker::Backup.is_in(folder)) {
             tracing::warn!(
-                "this folder is a backup, so it is served read-only; `registrar restore` makes a registry of it"
+                "this folder is a backup, so it is served read-only; to write to it, run `registrar restore BACKUP --data NEW --old ORIGINAL`"
             );
             let opened = self.connect_to_read(cache_bytes).await?.with_keys(keys);
-            opened.store.check_layout(false).await.map_err(|error| format!("{self}: {error}"))?;
+            opened.store.check_layout(false).await.map_err(|error| self.store_error(error))?;
             return Ok(opened);
         }
         let opened = self.open(cache_bytes, settings.http.replica).await?.with_keys(keys);
@@ -122,7 +119,9 @@ impl DataPlace {
         if let Self::Folder(folder) = self
             && !opened.is_read_only
         {
-            crate::restore::before_serving(folder, &store, range).await.map_err(|why| format!("{self}: {why}"))?;
+            crate::restore::before_serving(folder, &store, range)
+                .await
+                .map_err(|error| PlaceError::Restored { place: self.to_string(), source: Box::new(error) })?;
         }
         if matches!(self, Self::Folder(_))
             && !opened.is_read_only
@@ -135,26 +134,30 @@ impl DataPlace {
         Ok(Opened { store, is_read_only: opened.is_read_only || is_damaged })
     }
 
+    fn store_error(&self, source: StoreError) -> PlaceError {
+        PlaceError::Store { place: self.to_string(), source }
+    }
+
     /// As [`DataPlace::connect`], but no byte of a folder changes.
-    pub async fn connect_to_read(&self, cache_bytes: usize) -> Result<Opened, String> {
+    pub async fn connect_to_read(&self, cache_bytes: usize) -> Result<Opened, PlaceError> {
         let Self::Folder(folder) = self else { return self.connect(cache_bytes).await };
-        let folder = Folder::open_to_read(folder).map_err(|error| error.to_string())?;
+        let folder = Folder::open_to_read(folder)?;
         Ok(Opened { store: store_over(cached(Arc::new(folder), cache_bytes)), is_read_only: true })
     }
 
     /// Opens the data, whatever the layout of the data.
-    pub async fn connect(&self, cache_bytes: usize) -> Result<Opened, String> {
+    pub async fn connect(&self, cache_bytes: usize) -> Result<Opened, PlaceError> {
         let (table, is_read_only): (Arc<dyn Table>, bool) = match self {
             Self::Folder(folder) => {
-                let folder = Folder::open(folder).map_err(|error| error.to_string())?;
+                let folder = Folder::open(folder)?;
                 let is_read_only = folder.is_read_only();
                 (cached(Arc::new(folder), cache_bytes), is_read_only)
             }
-            Self::Memory => (cached(Arc::new(Memory::new().map_err(|error| error.to_string())?), cache_bytes), false),
+            Self::Memory => (cached(Arc::new(Memory::new()?), cache_bytes), false),
             Self::Table { name, endpoint, region, create } => {
                 let (table, config) = dynamodb::connect(name, endpoint.clone(), region.clone()).await?;
                 if *create {
-                    dynamodb::create_if_missing(&table).await.map_err(|error| format!("{self}: {error}"))?;
+                    dynamodb::create_if_missing(&table).await.map_err(|error| self.store_error(error))?;
                 }
                 let store = store_over(Arc::new(table));
                 let keys = dynamodb::data_keys(&config, &store).await?;
@@ -180,12 +183,12 @@ pub fn with_remedy(error: &StoreError) -> String {
 }
 
 /// As variables, the same settings may be meant for other programs, such as the functions, so there they are no error.
-fn refuse_flags_of_table(values: &Values) -> Result<(), String> {
+fn refuse_flags_of_table(values: &Values) -> Result<(), PlaceError> {
     let of_table: [&dyn Declared; 3] =
         [&declared::REGISTRAR_ENDPOINT, &declared::REGISTRAR_REGION, &declared::REGISTRAR_CREATE_TABLE];
     let typed = of_table.into_iter().filter(|&setting| values.origin(setting) == Some(&Origin::Flag));
     let flags: Vec<_> = typed.filter_map(|setting| values.label(setting)).collect();
-    if flags.is_empty() { Ok(()) } else { Err(format!("{} needs --table", flags.join(", "))) }
+    if flags.is_empty() { Ok(()) } else { Err(PlaceError::FlagsNeedTable(flags)) }
 }
 
 fn cached(table: Arc<dyn Table>, bytes: usize) -> Arc<dyn Table> {

@@ -1,4 +1,13 @@
-//! Where the ids of restored data go on.
+//! Chooses the floor of a restore: the lowest id that a new schema may get. [`StoredIds`] shows how a writer applies it.
+//!
+//! Suppose that a backup has the ids up to 100, and the registry had reached 120 when it was lost:
+//!
+//! | The operator passes | `floor` | `floor_of_all` | Why |
+//! |---|---|---|---|
+//! | `--old` | 121 | as in the old data | The old counters are copied too, so every range knows how far it had come. |
+//! | `--old`, a table with several ranges in use | as in the old data | as in the old data | Each region continues from its own copied counter. |
+//! | `--first-id 5000` | 5000 | 5000 | Nothing tells how far any range had come, so all ranges below 5000 are closed. |
+//! | `--first-id 90` | | | It is refused, because the backup has id 100. |
 
 use super::RestoreError;
 use registrar_model::{IdRange, SchemaId};
@@ -8,25 +17,27 @@ use std::collections::BTreeSet;
 const VERSIONS_UNKNOWN: &str =
     "version numbers that were assigned after the backup may be used again, because only --old knows them";
 
+/// The floor that a restore has chosen.
 pub(super) struct Floor {
     /// What the restore stores.
     pub(super) ids: StoredIds,
-    /// The id of the next schema; `None` if each region goes on in its own range.
+    /// The id of the next schema; `None` if each region continues in its own range.
     pub(super) first_id: Option<SchemaId>,
     pub(super) warnings: Vec<String>,
 }
 
 impl Floor {
     /// The floor that the operator names. It is refused if the next schema would not get that id.
-    pub(super) fn given(id: SchemaId, own: &Lineage, is_folder: bool) -> Result<Self, RestoreError> {
-        let stored = own.ids.unwrap_or_default();
-        let has_regions = !is_folder && drawing(own).any(|counter| counter.first <= id);
+    pub(super) fn from_first_id(id: SchemaId, restored: &Lineage, is_folder: bool) -> Result<Self, RestoreError> {
+        let stored = restored.ids.unwrap_or_default();
+        // In a table, a range above the one that contains `id` belongs to another region. Its ids do not make `id` too low.
+        let has_regions = !is_folder && range_counters(restored).any(|counter| counter.first <= id);
         let mut warnings = BTreeSet::from([VERSIONS_UNKNOWN.to_owned()]);
-        let mut assigned = own.highest_uncounted_id().map(|id| u64::from(id.get()));
-        for (_, counter) in &own.counters {
+        let mut assigned = restored.highest_uncounted_id().map(|id| u64::from(id.get()));
+        for (_, counter) in &restored.counters {
             if has_regions && counter.first > id {
                 warnings.insert(format!(
-                    "a region that goes on in the id range from {} may assign lost ids again; give it a new range",
+                    "the region whose id range starts at {} may assign lost ids again; set its REGISTRAR_ID_RANGE (IdRange) to an unused range",
                     counter.first
                 ));
             } else {
@@ -47,33 +58,37 @@ impl Floor {
 
     /// The floor above the ids of the old data. A table with several ranges gets none, which would lead one region into the range of
     /// another. Its counters are enough.
-    pub(super) fn after(old: &Lineage, own: &Lineage, checksum: u64, is_folder: bool) -> Self {
+    pub(super) fn from_old_data(old: &Lineage, restored: &Lineage, checksum: u64, is_folder: bool) -> Self {
         let mut ids = StoredIds { restored_after: Some(checksum), ..old.ids.unwrap_or_default() };
         let range = ids.applied_to(IdRange::ALL);
         // The counters that an earlier restore has left behind stand below its floor.
-        let in_use = drawing(old).filter(|counter| counter.last >= range.first().get().into());
+        let in_use = range_counters(old).filter(|counter| counter.last >= range.first().get().into());
         let ranges: BTreeSet<_> = in_use.map(|counter| counter.first).chain(ids.floor).collect();
         let mut first_id = None;
         if is_folder || ranges.len() <= 1 {
-            // A table does not know its range, and imported ids may lie above that.
-            let is_in_range = |counter: &&Counter| {
-                counter.last <= range.last().get().into() && (is_folder || counter.first > SchemaId::ZERO)
-            };
-            let last =
-                old.counters.iter().map(|(_, counter)| counter).filter(is_in_range).map(|counter| counter.last).max();
-            first_id =
-                i64::try_from(last.unwrap_or(0) + 1).ok().and_then(SchemaId::new).map(|next| next.max(range.first()));
+            first_id = next_id(old, range, is_folder);
             ids.floor = ids.floor.max(first_id);
         }
-        let replaced = old.versions_replaced_since(own);
+        let replaced = old.versions_replaced_since(restored);
         let warnings = replaced.map(|(subject, version)| {
-            format!("{subject} version {version} is the schema of the backup again; the old data have given that number to another")
+            format!("{subject} version {version} is the backup's schema again, although the old data has another schema under that number")
         });
         Self { ids, first_id, warnings: warnings.collect() }
     }
 }
 
+/// The id after the highest that any context has assigned in `range`.
+fn next_id(data: &Lineage, range: IdRange, is_folder: bool) -> Option<SchemaId> {
+    // A table does not store its range, so its imported ids may lie above that range and must not count.
+    let is_in_range =
+        |counter: &Counter| counter.last <= range.last().get().into() && (is_folder || counter.first > SchemaId::ZERO);
+    let counters = data.counters.iter().map(|&(_, counter)| counter);
+    let last = counters.filter(is_in_range).map(|counter| counter.last).max().unwrap_or(0);
+    let next = SchemaId::new(i64::try_from(last + 1).ok()?)?;
+    Some(next.max(range.first()))
+}
+
 /// The counters from which ids are drawn. The others only note imported ids.
-fn drawing(data: &Lineage) -> impl Iterator<Item = Counter> {
+fn range_counters(data: &Lineage) -> impl Iterator<Item = Counter> {
     data.counters.iter().map(|&(_, counter)| counter).filter(|counter| counter.first > SchemaId::ZERO)
 }

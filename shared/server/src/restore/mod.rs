@@ -83,7 +83,7 @@ impl Restore {
     }
 
     async fn in_place(&self, old: &OldData) -> Result<Restored, RestoreError> {
-        let opened = self.place.connect(0).await.map_err(RestoreError::Open)?;
+        let opened = self.place.connect(0).await?;
         self.prepare(opened.with_keys(self.keys.clone()).store, old).await
     }
 
@@ -110,8 +110,8 @@ impl Restore {
         let own = own_lineage(&store).await?;
         let is_folder = matches!(self.place, DataPlace::Folder(_));
         let Floor { ids, first_id, warnings } = match &self.next_ids {
-            NextIds::From(id) => Floor::given(*id, &own, is_folder)?,
-            NextIds::After(_) => Floor::after(&old.lineage, &own, old.accept(&own, self)?, is_folder),
+            NextIds::From(id) => Floor::from_first_id(*id, &own, is_folder)?,
+            NextIds::After(_) => Floor::from_old_data(&old.lineage, &own, old.accept(&own, self)?, is_folder),
         };
         store.for_step().begin_restore(ids).await?;
         if is_folder {
@@ -158,7 +158,7 @@ async fn catch_up(store: &Store, old: &Lineage, own: &Lineage) -> Result<(), Sto
 
 /// A backup from before the first key must not open the registry to everybody.
 async fn require_authentication(store: &Store) -> Result<(), RestoreError> {
-    let secret = random_secret().map_err(|error| RestoreError::Open(error.to_string()))?;
+    let secret = random_secret().map_err(RestoreError::Random)?;
     let begun = Registry::new(store.for_step(), Settings::default()).begin_policy(secret).await;
     begun.map_err(RestoreError::Authentication)
 }

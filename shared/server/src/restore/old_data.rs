@@ -29,7 +29,7 @@ impl OldData {
     }
 
     async fn with_finding(place: &DataPlace, keys: Keyring) -> Result<(Self, Option<String>), RestoreError> {
-        let opened = place.connect_to_read(0).await.map_err(RestoreError::Open)?;
+        let opened = place.connect_to_read(0).await?;
         let store = opened.with_keys(keys).store.with_exact_hash(registrar_formats::content_hash);
         let verification = store.verify().await?;
         if verification.items == 0 {

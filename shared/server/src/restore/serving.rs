@@ -22,8 +22,8 @@ pub(crate) async fn before_serving(folder: &Path, store: &Store, range: Option<I
         return Ok(());
     }
     tracing::warn!(
-        "this folder is a backup, so version numbers, and ids of its range, that its original has assigned since may be used again; \
-         `registrar restore --old` prevents that"
+        "this folder is a backup, so it may reuse ids and version numbers that its original has assigned since; \
+         to prevent that, run `registrar restore BACKUP --data NEW --old ORIGINAL`"
     );
     for name in pause_exporters(store).await? {
         tracing::warn!(

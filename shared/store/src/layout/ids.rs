@@ -1,4 +1,7 @@
-//! What the layout item says about new ids. Each new version reads it, so a restore also binds the processes that are running.
+//! Keeps a writer from assigning an id that was lost in a restore.
+//!
+//! The layout item (`META`) stores a floor, below which no id is assigned. Each new version reads that item, so a restore also binds
+//! the processes that are running.
 
 use crate::table::Item;
 use crate::table::attributes::Attributes;
@@ -14,9 +17,17 @@ pub(crate) const RESTORING: &str = "rs";
 pub(crate) const RESTORED_AFTER: &str = "ro";
 
 /// What the layout item says about new ids.
+///
+/// Each region of a table has its own id range, so there are two floors. They differ only for a range that ends below them:
+///
+/// | Range of the writer | With `floor` 1500 | With `floor_of_all` 1500 |
+/// |---|---|---|
+/// | 1-999 | continues from its counter | refuses new schemas, since its counter may be behind |
+/// | 1000-1999 | continues from 1500 | continues from 1500 |
+/// | 2000-2999 | continues from its counter | continues from its counter |
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StoredIds {
-    /// The id from which a restore goes on.
+    /// The lowest new id of the range that contains it.
     pub floor: Option<SchemaId>,
     /// A floor that also closes each range below it, because nothing tells how far that range had come.
     pub floor_of_all: Option<SchemaId>,
@@ -94,7 +105,8 @@ impl Store {
     pub(crate) fn note_ids(&self, read: StoredIds) {
         let mut known = self.known_ids();
         let before = known.unwrap_or(read);
-        // Another process has taken an emptied table for a new one. Only a restore, which sets a floor, makes it this one's again.
+        // The identity changes if the table was emptied and another process started it anew. Keeping the old identity makes
+        // `check_ids` refuse that table, until a restore has given it a floor.
         let identity = if read.floor.is_some() { read.identity } else { before.identity };
         // Reads may end in any order, and a floor never falls.
         let floor = before.floor.max(read.floor);
@@ -111,15 +123,15 @@ impl StoreError {
     /// The error of a process whose range has no id above the floor.
     pub fn range_below(range: IdRange, floor: SchemaId) -> Self {
         unsafe_ids(&format!(
-            "the id range {range} ends below {floor}, from which ids go on since a restore; set REGISTRAR_ID_RANGE to a higher range"
+            "the id range {range} ends below {floor}, the lowest id that is safe since a restore; set REGISTRAR_ID_RANGE to a higher range"
         ))
     }
 }
 
 pub(crate) fn lost_layout() -> StoreError {
     unsafe_ids(
-        "the data has lost its META item, which says where ids go on; run `registrar restore` on it, or on a backup, with a --first-id \
-         above all ids that were ever assigned",
+        "the data has lost its META item, so the next id is unknown. If it is an unfinished copy, finish the copy. Otherwise run \
+         `registrar restore --table TABLE --first-id ID` (for a folder, --data DIR) with an ID above all ids that were ever assigned",
     )
 }
 

@@ -1,0 +1,45 @@
+//! Why the data cannot be chosen or opened.
+
+use crate::RestoreError;
+use registrar_embedded::OpenError;
+use registrar_lambda::InitError;
+use registrar_store::StoreError;
+
+/// Why the data cannot be chosen or opened. Each is one line.
+#[derive(Debug, thiserror::Error)]
+#[expect(missing_docs, reason = "each has its sentence")]
+pub enum PlaceError {
+    #[error(
+        "--data, --in-memory and --table exclude each other (also as REGISTRAR_DATA, REGISTRAR_IN_MEMORY and \
+         REGISTRAR_TABLE); these are set: {}",
+        .0.join("; ")
+    )]
+    SeveralPlaces(Vec<String>),
+    #[error("{} needs --table", .0.join(", "))]
+    FlagsNeedTable(Vec<String>),
+    #[error("--create-table and REGISTRAR_REPLICA exclude each other")]
+    CreateReplica,
+    #[error(transparent)]
+    Folder(#[from] OpenError),
+    #[error("{0}")]
+    CaBundle(String),
+    #[error(
+        "no AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or use a role ({cause})"
+    )]
+    NoCredentials { cause: String },
+    #[error("no AWS credentials for KMS")]
+    NoCredentialsForKms,
+    #[error(transparent)]
+    DataKeys(#[from] InitError),
+    #[error("{place}: {source}")]
+    Store { place: String, source: StoreError },
+    #[error("{place}: {source}")]
+    Restored { place: String, source: Box<RestoreError> },
+}
+
+/// For the callers that only print the error.
+impl From<PlaceError> for String {
+    fn from(error: PlaceError) -> Self {
+        error.to_string()
+    }
+}
