@@ -11,9 +11,10 @@ use crate::sources::SubjectName;
 use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_client::calls::drafts;
-use registrar_client::{RegistryClient, Transport};
+use registrar_client::{Error, RegistryClient, Transport};
+use registrar_sources::Settings;
 use registrar_sources::registered::cause_first;
-use registrar_sources::review::SchemaReport;
+use registrar_sources::review::{SchemaReport, find_subject_hazards};
 use serde_json::{Value, json};
 
 #[derive(Debug, Args)]
@@ -88,8 +89,10 @@ impl Drafts {
                 output.rows(&client.extension(drafts::list(subject)).await?, columns)
             }
             DraftsCommand::Create { subject, schema } => {
-                let (subject, body, _) = schema.request(&client, &subject).await?;
-                output.members(&client.extension(drafts::create(subject, body)).await.map_err(cause_first)?)
+                let (subject, body, mut schema) = schema.request(&client, &subject).await?;
+                let draft = client.extension(drafts::create(subject, body)).await.map_err(cause_first)?;
+                hints::note_warnings(&hints::accepted_warnings(schema.warnings().await));
+                output.members(&draft)
             }
             DraftsCommand::Get(DraftName { subject, draft }) => {
                 let mut json = to_json(&client.extension(drafts::get(&subject, draft)).await?)?;
@@ -107,18 +110,19 @@ impl Drafts {
             }
             DraftsCommand::Approve { name, normalize, force } => {
                 let call = drafts::approve(&name.subject, name.draft).flag("normalize", normalize).flag("force", force);
+                // The approval removes the draft, and makes it the version that it would be compared with.
+                let report = match client.extension(drafts::get(&name.subject, name.draft)).await {
+                    Ok(draft) => Ok(reviewed(&client, &name.subject.to_string(), &json!(draft)).await),
+                    Err(failure) => Err(Error::from(failure)),
+                };
                 let version = match client.extension(call).await {
                     Err(failure) if failure.exit == Exit::Finding => {
-                        let Ok(draft) = client.extension(drafts::get(&name.subject, name.draft)).await else {
-                            return Err(failure);
-                        };
-                        return Err(hints::refused(
-                            reviewed(&client, &name.subject.to_string(), &json!(draft)).await.as_ref(),
-                            failure,
-                        ));
+                        return Err(hints::refused(report.unwrap_or_default().as_ref(), failure));
                     }
                     approved => approved?,
                 };
+                let warnings = report.map(|report| report.unwrap_or_default().warnings);
+                hints::note_warnings(&hints::accepted_warnings(warnings));
                 version.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
                 output.members(&version)
             }
@@ -155,6 +159,9 @@ async fn reviewed(client: &RegistryClient, subject: &str, draft: &Value) -> Opti
         hints::linked(client, subject, schema, format!("draft {}", draft["draft"])).await
     }
     .await;
-    let report = hints::judged(client, subject, schema.clone()).await?;
-    Some(SchemaReport { affected: hints::affected_by(client, subject, &schema.ok()?).await, ..report })
+    let mut report = hints::judged(client, subject, schema.clone()).await?;
+    let schema = schema.ok()?;
+    let hazards = find_subject_hazards(client, subject, &schema, &Settings::of_request(draft)).await;
+    report.warnings.extend(hints::or_noted("whether its tags and rules fit", hazards));
+    Some(SchemaReport { affected: hints::affected_by(client, subject, &schema).await, ..report })
 }

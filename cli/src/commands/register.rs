@@ -3,6 +3,7 @@
 use crate::failure::Failure;
 use crate::flags::Submission;
 use crate::help::online;
+use crate::review::hints;
 use clap::Args;
 
 #[derive(Debug, Args)]
@@ -14,6 +15,13 @@ pub(crate) struct Register {
 
 impl Register {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        self.submission.send(async |schema, normalize| schema.register(normalize).await).await
+        let sent = self.submission.send(async |schema, normalize| {
+            // After the write, the schema would be compared with itself.
+            let warnings = schema.warnings().await;
+            let registered = schema.register(normalize).await?;
+            hints::note_warnings(&hints::accepted_warnings(warnings));
+            Ok(registered)
+        });
+        sent.await
     }
 }

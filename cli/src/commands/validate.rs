@@ -31,7 +31,7 @@ pub(crate) struct Validate {
 impl Validate {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let (subject, body, schema) = self.schema.request(&client, &self.subject).await?;
+        let (subject, body, mut schema) = self.schema.request(&client, &self.subject).await?;
         let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
         let report = if result.is_compatible == Some(false) {
             hints::judged(&client, &subject, schema.linked().await).await
@@ -39,17 +39,23 @@ impl Validate {
             None
         };
         let report = report.filter(|report| report.verdict == Verdict::Incompatible);
+        let makes_version = result.is_valid && result.is_new != Some(false);
+        let risks = if makes_version { hints::accepted_warnings(schema.warnings().await) } else { Vec::new() };
         // A refusal for the mode or the name has only a message.
         let errors = result.errors.iter().chain(result.message.as_ref().filter(|_| result.errors.is_empty()));
         let errors = errors.filter(|error| !error.starts_with(if report.is_some() { "{" } else { "{oldSchema:" }));
         let errors = errors.map(|error| cause_first(error.clone()).message);
         let warnings = result.warnings.iter().map(|warning| format!("warning: {warning}"));
+        let warnings = warnings.chain(hints::warning_lines(&risks));
         let verdict = result.is_valid.then(|| "the registry would accept the schema".to_owned());
         let causes = report.iter().flat_map(|report| report.lines(style_within(self.server.output)));
         let text = lines(errors.map(|error| format!("error: {error}")).chain(causes).chain(warnings).chain(verdict));
         let mut json = to_json(&result)?;
         if let Some(report) = &report {
             json["explanation"] = to_json(report)?;
+        }
+        if !risks.is_empty() {
+            json["risks"] = to_json(&risks)?;
         }
         self.server.output.show(&json, &text)?;
         if result.is_valid { Ok(()) } else { Err(Exit::Finding.because("the registry would refuse the schema")) }

@@ -5,9 +5,9 @@ use crate::output::note;
 use crate::terminal::Terminal;
 use registrar_api::{ErrorCode, SchemaString};
 use registrar_client::{Error, ErrorKind, RegistryClient, Reporter};
-use registrar_explain::{Advice, REGISTRY_FLAGS, affected, for_caller, missing};
+use registrar_explain::{Advice, Explanation, REGISTRY_FLAGS, affected, for_caller, missing};
 use registrar_model::Subject;
-use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck, Verdict};
+use registrar_sources::review::{Finding, Review, SchemaReport, Style, SubjectCheck, Verdict};
 use registrar_sources::{LinkedSchema, registered};
 
 /// Returns nothing in place of a part that cannot be found out.
@@ -52,6 +52,26 @@ pub(crate) async fn judged(
     let review = Review::new(&Terminal::Normal);
     let report = async { SubjectCheck::new(client, subject, &review).judge(&schema?, None).await };
     or_noted("the causes", report.await.map(Some))
+}
+
+/// Returns one line for each loss and hazard of a write.
+pub(crate) fn warning_lines(warnings: &[Finding]) -> Vec<String> {
+    let sentence =
+        |finding: &Finding| finding.explanation.as_ref().map_or_else(|| finding.message.clone(), Explanation::sentence);
+    warnings.iter().map(|finding| format!("warning: {}", sentence(finding))).collect()
+}
+
+/// Returns what the search for losses and hazards has found. Call it once the registry has accepted the schema, since a refusal would only
+/// repeat its error.
+pub(crate) fn accepted_warnings(warnings: Result<Vec<Finding>, Error>) -> Vec<Finding> {
+    or_noted("whether the schema loses data", warnings)
+}
+
+/// Prints the losses and hazards of a write on stderr.
+pub(crate) fn note_warnings(warnings: &[Finding]) {
+    for line in warning_lines(warnings) {
+        note(&line);
+    }
 }
 
 /// Prints a report on stderr.

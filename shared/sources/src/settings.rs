@@ -133,6 +133,15 @@ fn digest(old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
 }
 
 impl Settings {
+    /// Returns the metadata and rules in the body of a registration or of a draft.
+    pub fn of_request(body: &Value) -> Self {
+        Self {
+            metadata: body["metadata"].as_object().cloned(),
+            rules: body["ruleSet"].as_object().cloned(),
+            ..Self::default()
+        }
+    }
+
     /// `check` takes `old` from Git and `push` from the registry, and both must get the same digest.
     fn digest(&self, old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
         if self.version.is_some() {
