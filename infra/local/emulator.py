@@ -10,6 +10,7 @@ import json
 import os
 import re
 import sys
+import uuid
 from typing import Any
 
 VERSIONS = {"ministack": "1.5.33", "aws-sam-translator": "1.115.0"}
@@ -109,6 +110,57 @@ def correct_event_bus_arn() -> None:
     iam_actions.extract_resource_arn = resource_arn
 
 
+def name_tables_at_random() -> None:
+    """ministack gives the table of a new stack the name of the one that a deleted stack has left."""
+    from ministack.services.cloudformation import provisioners
+
+    handlers = provisioners._RESOURCE_HANDLERS["AWS::DynamoDB::GlobalTable"]
+    create = handlers["create"]
+    update = handlers["update"]
+
+    def create_with_new_name(logical_id: str, properties: dict[str, Any], stack: str) -> Any:
+        return create(logical_id, {"TableName": f"{stack}-{logical_id}-{uuid.uuid4().hex[:12].upper()}"} | properties, stack)
+
+    def update_with_same_name(name: str, old: dict[str, Any], new: dict[str, Any], stack: str) -> Any:
+        return update(name, {"TableName": name} | old, {"TableName": name} | new, stack)
+
+    handlers.update(create=create_with_new_name, update=update_with_same_name)
+
+
+def match_json_log_filters() -> None:
+    """ministack matches no pattern of the form `{ $.field = "text" }`."""
+    from ministack.services import cloudwatch_logs
+
+    matches_terms = cloudwatch_logs._subscription_pattern_matches
+
+    def matches(pattern: str, message: str) -> bool:
+        wanted = re.fullmatch(r'\{ \$\.(\w+) = "(.*)" \}', pattern)
+        if not wanted:
+            return bool(matches_terms(pattern, message))
+        try:
+            line = json.loads(message)
+        except ValueError:
+            return False
+        return isinstance(line, dict) and line.get(wanted[1]) == wanted[2]
+
+    cloudwatch_logs._subscription_pattern_matches = matches
+
+
+def create_managed_key_on_demand() -> None:
+    """KMS creates the key `aws/dynamodb` when it is first described."""
+    from ministack.services import kms
+
+    describe = kms._describe_key
+
+    def create_and_describe(request: dict[str, Any]) -> Any:
+        alias = request.get("KeyId")
+        if alias == "alias/aws/dynamodb" and not kms._resolve_key(alias):
+            kms._aliases[kms._alias_arn(alias)] = json.loads(kms._create_key({})[2])["KeyMetadata"]["KeyId"]
+        return describe(request)
+
+    kms._describe_key = create_and_describe
+
+
 def check_versions() -> None:
     installed = {package.name.replace("_", "-"): package.version for package in importlib.metadata.distributions()}
     if VERSIONS.items() - installed.items():
@@ -141,6 +193,9 @@ def main() -> None:
     correct_rest_api()
     correct_event_bus_arn()
     keep_paths_encoded()
+    name_tables_at_random()
+    match_json_log_filters()
+    create_managed_key_on_demand()
     app.main()
 
 

@@ -174,8 +174,18 @@ class Stack:
         overrides = [f"{name}='{value}'" if '"' in str(value) else f'{name}="{value}"' for name, value in parameters.items()]
         self.printed = self.cloud.run("sam", "deploy", "--config-env", self.config_env, "--stack-name", self.name,
                                       "--no-confirm-changeset", "--parameter-overrides", *overrides)
+        self.read_outputs()
+
+    def read_outputs(self):
         (described,) = self.cloud.client("cloudformation").describe_stacks(StackName=self.name)["Stacks"]
         self.outputs = {output["OutputKey"]: output["OutputValue"] for output in described["Outputs"]}
+
+    def doctor(self):
+        """Runs the output DoctorCommand with the first key, and returns the checks by name."""
+        done = self.cloud.attempt(*shlex.split(self.outputs["DoctorCommand"]), "--json", "--retries", 0, env={"REGISTRAR_API_KEY": self.key})
+        checks = {check["check"]: check for check in json.loads(done.stdout)}
+        assert bool(done.returncode) == any(check["status"] == "failed" for check in checks.values()), done
+        return checks
 
     def delete(self):
         self.cloud.run("sam", "delete", "--config-env", self.config_env, "--stack-name", self.name, "--no-prompts")

@@ -6,7 +6,7 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from emulator.cloud import Cloud  # noqa: E402
-from integration.conftest import pytest_collection_modifyitems, pytest_configure  # noqa: E402, F401
+from integration.conftest import pytest_collection_modifyitems, pytest_configure, shared  # noqa: E402, F401
 
 
 @pytest.fixture(scope="session")

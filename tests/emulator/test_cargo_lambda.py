@@ -29,10 +29,12 @@ def url_of(cloud, function):
 
 def test_four_commands_lead_to_a_url_that_needs_a_key(cloud, built):
     commands = re.search(r"^cd functions/write && cargo lambda build .*?\n(.*?)^```", (ROOT / "README.md").read_text(), re.S | re.M)[1]
-    assert len(commands.splitlines()) == 4
-    key = re.search(r"^rk_\w+", cloud.run("bash", "-ec", commands, env=built, cwd=FOLDER), re.M)[0]
+    *commands, doctor = commands.splitlines()
+    assert len(commands) == 4
+    key = cloud.run("bash", "-ec", "\n".join([*commands, "printenv REGISTRAR_API_KEY"]), env=built, cwd=FOLDER).split()[-1]
     url = url_of(cloud, "registrar-write")
     assert [Http(url).get(path).status for path in ("/ready", "/subjects")] == [200, 401]
+    cloud.run("bash", "-ec", doctor.replace("URL", url), env={"REGISTRAR_API_KEY": key})
     clients.check_formats(url, key)
     clients.check_names(url, key)
     settings = cloud.client("lambda").get_function_configuration(FunctionName="registrar-write")
@@ -70,6 +72,8 @@ def test_a_function_names_each_thing_that_it_lacks(cloud, built):
 def test_the_role_has_the_printed_policy_and_can_be_made_again(cloud):
     cloud.run("registrar", "table", "create", "--table", "twice")
     role = ["registrar", "table", "role", "--table", "twice", "--function", "twice"]
-    (arn,) = {cloud.run(*role, "--create").strip() for _ in range(2)}
+    runs = [cloud.attempt(*role, "--create") for _ in range(2)]
+    assert [(done.returncode, "so that Lambda can assume" in done.stderr) for done in runs] == [(0, True), (0, False)]
+    (arn,) = {done.stdout.strip() for done in runs}
     stored = cloud.client("iam").get_role_policy(RoleName=arn.split("/")[-1], PolicyName="registrar")["PolicyDocument"]
     assert stored == json.loads(cloud.run(*role))

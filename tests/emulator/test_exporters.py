@@ -1,6 +1,4 @@
 """A registration through the deployed API reaches a second registrar by an exporter, under the template's own roles."""
-import base64
-import gzip
 import json
 
 import pytest
@@ -32,20 +30,15 @@ def test_an_exporter_copies_and_follows_a_delete_and_usage_is_noted(cloud):
         status = api.get("/exporters/copy/status", headers=stack.admin).json
         assert (status["state"], status.get("trace")) == ("RUNNING", None)
 
-    # The line of the read function is handed to the write function here, as the subscription does on AWS.
+    # The line of the read function reaches the write function by the log subscription.
     api.get(f"/schemas/ids/{registered['id']}", headers=stack.admin)
     assert api.post("/subjects/orders", {"schema": '"boolean"'}, headers=stack.admin).status == 404
-    logs = cloud.client("logs")
 
-    def lines():
-        events = logs.filter_log_events(logGroupName=stack.physical_id("ReadLogs"))["events"]
-        found = [{"message": line} for one in events for line in one["message"].splitlines() if "registrar::key_use" in line]
-        return "a schema was fetched" in str(found) and "a request was refused" in str(found) and found
+    def kinds_of_use():
+        [version] = api.get("/x/usage?subject=orders", headers=stack.admin).json["versions"]
+        return sorted(user["kind"] for user in version["users"])
 
-    data = base64.b64encode(gzip.compress(json.dumps({"logEvents": eventually(lines)}).encode())).decode()
-    payload = json.dumps({"awslogs": {"data": data}})
-    cloud.client("lambda").invoke(FunctionName=stack.physical_id("WriteFunction"), Qualifier="live", Payload=payload)
-    [version] = api.get("/x/usage?subject=orders", headers=stack.admin).json["versions"]
-    assert sorted(user["kind"] for user in version["users"]) == ["read", "write"]
+    eventually(lambda: kinds_of_use() == ["read", "write"])
+    eventually(lambda: api.get("/x/refusals?subject=orders&stored=true", headers=stack.admin).json["refusals"])
     items = cloud.client("dynamodb").scan(TableName=stack.physical_id("GlobalTable"))["Items"]
     assert [json.loads(item["rq"]["S"])["schema"] for item in items if "rq" in item and "USE/R" in str(item)] == ['"boolean"']

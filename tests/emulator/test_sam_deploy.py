@@ -1,6 +1,4 @@
 """The life of a stack of template.yaml, by the real SAM CLI and under the template's own roles. The tests run in their order."""
-import shlex
-
 import botocore.exceptions
 import pytest
 
@@ -13,7 +11,7 @@ SCHEMA = {"schema": '"int"'}
 
 @pytest.fixture(scope="module")
 def stack(cloud):
-    return cloud.deploy(Codecs="true", Ui="true")
+    return cloud.deploy(Codecs="true", Ui="true", StoreRefusals="true")
 
 
 def versions(stack):
@@ -39,7 +37,9 @@ def test_names_and_compressed_responses_pass_the_gateway_unchanged(stack):
 
 
 def test_the_printed_doctor_command_passes(stack):
-    stack.cloud.run(*shlex.split(stack.outputs["DoctorCommand"]), env={"REGISTRAR_API_KEY": stack.key})
+    checks = stack.doctor()
+    others = {name: check["status"] for name, check in checks.items() if check["status"] != "ok"}
+    assert others == dict.fromkeys(["TLS", "feed", "idle"], "left out"), checks
 
 
 def test_the_codec_function_decodes_for_a_key(stack):
