@@ -36,7 +36,7 @@ settings! {
     REGISTRAR_LOCAL_KMS_SECRET: Text = Text::ANY, secret(), read_by(Serve);
 
     /// The cache of the embedded database takes at most this many bytes. 0 turns it off.
-    REGISTRAR_CACHE_BYTES: Number<usize> = Number { default: 64_000_000, least: 0, most: None }, read_by(Serve);
+    REGISTRAR_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None }, read_by(Serve);
 
     /// The response cache takes at most this many bytes, and at most an eighth of a function's memory. 0 turns it off.
     REGISTRAR_RESPONSE_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None };
@@ -50,5 +50,5 @@ settings! {
     REGISTRAR_OUTAGE_SECONDS: Number<u64> = Number { default: 3_600, least: 0, most: None };
 
     /// The cache of schema texts, hashes and parsed schemas takes at most this many bytes. 0 turns it off.
-    REGISTRAR_SCHEMA_CACHE_BYTES: Number<usize> = Number { default: 64_000_000, least: 0, most: None };
+    REGISTRAR_SCHEMA_CACHE_BYTES: Number<usize> = Number { default: 40_000_000, least: 0, most: None };
 }
