@@ -39,6 +39,8 @@ pub enum ErrorKind {
     Usage,
     /// Any other failure.
     Other,
+    /// The responses of a registry contradict each other or its API, as when it lists a version that it does not show.
+    Inconsistent,
 }
 
 impl ErrorKind {

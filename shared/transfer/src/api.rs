@@ -56,7 +56,7 @@ impl Transport for Api {
 
     fn unreadable(&self, method: &Method, path: &str, error: &serde_json::Error) -> Error {
         if error.is_data() {
-            return self.fault(&format!("the response of {path} is not understood: {error}"));
+            return self.inconsistency(&format!("the response of {path} is not understood: {error}"));
         }
         self.located(method, path, &self.client.typed().unreadable(method, path, error))
     }
@@ -77,6 +77,11 @@ impl Api {
     /// Returns a failure that names the registry.
     pub(crate) fn fault(&self, why: &str) -> Error {
         format!("{}: {why}", self.name).into()
+    }
+
+    /// As [`Api::fault`], for responses that cannot all be true. An export goes on without the subject that they are about.
+    pub(crate) fn inconsistency(&self, why: &str) -> Error {
+        ErrorKind::Inconsistent.because(format!("{}: {why}", self.name))
     }
 
     fn located(&self, method: &Method, path: &str, failure: &Error) -> Error {
@@ -224,7 +229,9 @@ impl Api {
         let mut reader = PageReader::new(path);
         loop {
             let call = Call::<Vec<Value>>::new(Method::GET, &next, None);
-            let answer = reader.fetch(self, &next).await?;
+            // Apicurio has no cursors, so it gets only the requests whose responses we have recorded.
+            let answer =
+                if self.is_apicurio() { self.respond(&call).await? } else { reader.fetch(self, &next).await? };
             if is_absent(&answer) && !has_links {
                 return Ok(if count == 0 { Listing::Unsupported } else { Listing::OnePage });
             }

@@ -113,8 +113,8 @@ pub(crate) async fn read_without(
 
 /// A registrar responds with 500 where the items of a subject contradict each other, or lists what it then does not show.
 pub(crate) fn is_damage(error: &Error) -> bool {
-    use registrar_client::ErrorKind::{Other, Refused};
-    matches!(error.kind, Other | Refused { status: http::StatusCode::INTERNAL_SERVER_ERROR, .. })
+    use registrar_client::ErrorKind::{Inconsistent, Refused};
+    matches!(error.kind, Inconsistent | Refused { status: http::StatusCode::INTERNAL_SERVER_ERROR, .. })
 }
 
 /// A gateway may refuse a path that it does not know, and the role of a server may lack the right to scan its table.
@@ -222,7 +222,7 @@ async fn read_scope(api: &Api, scope: &Subject, known: &Known<'_>) -> Result<Par
     if may_have_settings && !scope.context().is_global() && *scope != Subject::parse("") {
         for kind in [SettingKind::Config, SettingKind::Mode] {
             if let Some(Answered { value, unknown_members }) = setting(api, kind, scope, false).await? {
-                part.set(kind, scope.clone(), value)?;
+                part.set(kind, scope.clone(), value).map_err(|why| api.inconsistency(&why))?;
                 part.unknown_members.extend(of_scope(scope, unknown_members));
             }
         }
@@ -243,7 +243,7 @@ async fn read_versions_of_scope(
     if scope.is_context() || part.is_alias(scope) {
         // A list without guids is of a registry that does not mark soft-deleted versions in it.
         if is_listed && part.versions.values().all(|version| version.guid.is_none()) {
-            return Err(api.fault(&format!(
+            return Err(api.inconsistency(&format!(
                 "an alias or an empty name hides the versions of {}; import a topic dump",
                 shown(scope)
             )));
@@ -263,7 +263,7 @@ async fn read_versions_of_scope(
         // Karapace lists a subject from its first configuration on. Apicurio hides the versions of a soft-deleted subject.
         if known.has_guids || known.listed.has_versions(scope) || api.is_apicurio() {
             let why = "is listed and shows no version; try again, skip it, or import a topic dump";
-            return Err(api.fault(&format!("{scope} {why}")));
+            return Err(api.inconsistency(&format!("{scope} {why}")));
         }
         part.notes.insert(format!("{scope} is listed without versions, so only its settings are copied"));
     }
@@ -312,8 +312,9 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionK
     for number in all {
         let key = VersionKey::new(subject, number);
         let found = api.version(&key).await?;
-        let found = found
-            .ok_or_else(|| api.fault(&format!("{key} is listed and not found; try again, or skip its subject")))?;
+        let found = found.ok_or_else(|| {
+            api.inconsistency(&format!("{key} is listed and not found; try again, or skip its subject"))
+        })?;
         versions.insert(key, StoredVersion { deleted: !live.contains(&number), ..found.stored });
     }
     Ok(versions)
