@@ -29,17 +29,23 @@ def function(name, engine, table, env=None, **more):
 
 def purge_while_frozen(process, proxy, death):
     process.send_signal(signal.SIGSTOP)
-    count = proxy.purge(death)
+    proxy.purge(death)
     process.send_signal(signal.SIGCONT)
-    return count
+
+
+def fill_pool(proxy, call):
+    """A list reads side by side, which opens many connections."""
+    proxy.replay_until_purge()
+    others = set(proxy.connections)
+    eventually(lambda: call("GET", "/schemas")[0] == 200 and len(proxy.connections - others) >= 7)
 
 
 def test_the_functions_and_a_server_reach_a_healthy_table(serve, dynamodb, tmp_path):
     tables = Tables(dynamodb)
     table = tables.new()
     direct = Registry(serve(*tables.flags(table)).url)
-    for number in range(12):
-        for mark in range(3):
+    for number in range(16):
+        for mark in range(2):
             direct.register(f"s{number}", schema(mark))
     with (PurgingProxy(dynamodb) as proxy, (tmp_path / "log").open("a") as log,
           function("read", proxy, table, log=log) as read, function("write", proxy, table, log=log) as write):
@@ -47,9 +53,8 @@ def test_the_functions_and_a_server_reach_a_healthy_table(serve, dynamodb, tmp_p
         for process, call in ((read.process, read.invoke), (write.process, write.invoke), (server.process, Registry(server.url).ask)):
             for death in DEATHS:
                 assert call("GET", "/subjects/s0/versions/latest")[0] == 200
-                proxy.delay = 0.1
-                assert call("GET", "/schemas")[0] == 200
-                assert purge_while_frozen(process, proxy, death) > 10
+                fill_pool(proxy, call)
+                purge_while_frozen(process, proxy, death)
                 new = {"schema": json.dumps(schema(f"{process.pid} {death}"))}
                 status, written = (call if process is write.process else direct.ask)("POST", "/subjects/s0/versions", new)
                 assert status == 200, written

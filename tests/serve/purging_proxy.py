@@ -11,26 +11,36 @@ Death = Literal["reset", "close", "silence"]
 
 
 class PurgingProxy(Stub):
-    """A purged connection fails when it is next used. A new one always works. `delay` makes calls overlap, so that a pool grows."""
+    """A purged connection fails when it is next used. A new one always works."""
 
     def __init__(self, upstream: str) -> None:
         super().__init__(self.pass_on)
         self.RequestHandlerClass = PurgeableHandler
         self.upstream = upstream
-        self.delay = 0.0
+        self.replayed: dict[bytes, Response] | None = None
         self.connections: set[PurgeableHandler] = set()
 
     def pass_on(self, request: Request) -> Response:
-        time.sleep(self.delay)
-        response = forward(self.upstream, request)
-        return Response(response.body, response.status)
+        replayed = self.replayed
+        if replayed is not None and request.body in replayed:
+            time.sleep(0.1)
+            return replayed[request.body]
+        forwarded = forward(self.upstream, request)
+        response = Response(forwarded.body, forwarded.status)
+        if replayed is not None:
+            replayed[request.body] = response
+        return response
+
+    def replay_until_purge(self) -> None:
+        """Repeated calls then take 100 ms: long enough to overlap, but not so long that a client gives up its connections."""
+        self.replayed = {}
 
     def purge(self, death: Death) -> int:
         """Returns the number of connections."""
         connections = list(self.connections)
         for connection in connections:
             connection.death = death
-        self.delay = 0
+        self.replayed = None
         return len(connections)
 
 
