@@ -49,7 +49,7 @@ def filled(node, values):
 def check_tables(checks, local, defaults):
     stack = Stack("default", ExistingTable="schemas", SecretArns=SECRET, Grants="{}", Issuers="[]", IdRange="5-9", BasePath="/r", **KEYS,
                   KekKmsKeyArns=",".join(KEK_KEYS), Ui="true", UiUrl="https://a/ui", UiDashboardUrl="https://b",
-                  Changes="true", StreamArn=STREAM, ExporterDestinations="https://c")
+                  Changes="true", StreamArn=STREAM, ExporterDestinations="https://c", Settings="REGISTRAR_GZIP=false")
     values = {"${var.%s}" % name: stack.values[parameter_name(name)] for name in defaults} | {
         "${var.secret_arns}": [SECRET], "${var.allowed_cidrs}": defaults["allowed_cidrs"], "${local.table_name}": "schemas",
         "${var.kek_kms_key_arns}": KEK_KEYS, '${join(",", var.kek_kms_key_arns)}': ",".join(KEK_KEYS),
