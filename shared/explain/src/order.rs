@@ -1,7 +1,6 @@
 //! The order of upgrades. It follows from the breaks and losses alone, so whatever makes it stricter than the verdict has a warning.
 
-use crate::explanation::{Explained, Explainer, Version};
-use registrar_formats::Policy;
+use crate::explanation::Explained;
 use registrar_formats::review::{Cause, Direction, LossKind};
 use serde::Serialize;
 
@@ -66,13 +65,7 @@ impl Safety {
     }
 
     /// Takes what was found in one direction.
-    pub fn regard(
-        &mut self,
-        _: (&Version, &Version),
-        direction: Direction,
-        (_, found): (Policy, &Explained),
-        _: &Explainer,
-    ) {
+    pub fn regard(&mut self, direction: Direction, found: &Explained) {
         if !found.breaks.is_empty() {
             self.raise(direction, if found.are_breaks_harmless { Risk::OnlyRefused } else { Risk::Harmed });
         }

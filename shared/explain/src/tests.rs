@@ -204,7 +204,7 @@ fn no_order_of_upgrades_loses_a_value() {
             let (reader, writer) = direction.arrange(&after.schema, &before.schema);
             let differences = compatibility_with(Policy::Lenient, ProtobufRules::default(), reader, writer);
             let found = explainer.explain(&after, &before, direction, &differences);
-            safety.regard((&after, &before), direction, (Policy::Lenient, &found), &explainer);
+            safety.regard(direction, &found);
         }
         assert_eq!(safety.order(), Some(expected), "{old} to {new}");
     }

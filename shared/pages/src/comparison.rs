@@ -276,7 +276,7 @@ async fn obstacles(
         if !comparison.compared.is_empty() {
             explained.losses.clear();
         }
-        comparison.safety.regard((new, &old), direction, (rules.policy, &explained), &comparison.explainer);
+        comparison.safety.regard(direction, &explained);
         let count = explained.breaks.len();
         for shown in [&mut explained.breaks, &mut explained.losses] {
             shown.truncate(MOST_DESCRIBED);

@@ -232,7 +232,7 @@ impl Comparer<'_> {
             // Only drift is new there; the rest was lost by earlier changes.
             found.losses.clear();
         }
-        self.safety.regard((self.new, old), direction, (self.rules.policy, &found), &self.explainer);
+        self.safety.regard(direction, &found);
         if !counts {
             found.breaks.clear();
         }
