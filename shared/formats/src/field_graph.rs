@@ -7,7 +7,6 @@
 use crate::cause::Site;
 use crate::json_tags::{TAGS, texts};
 use crate::json_text::Value;
-use crate::{NamedText, Schema, SchemaError};
 use std::collections::BTreeMap;
 
 /// The records that a schema defines or reaches through its references.
@@ -82,15 +81,6 @@ pub enum StrayPlace {
 }
 
 impl FieldGraph {
-    /// Builds the graph. Fails if a reference is invalid, or if a JSON Schema has too many paths.
-    pub fn build(schema: &Schema, references: &[NamedText]) -> Result<Self, SchemaError> {
-        match schema {
-            Schema::Avro(schema) => crate::avro::name_tree::field_graph::build(&schema.resolved()),
-            Schema::Json(schema) => crate::json::name_tree::field_graph::build(schema.text(), references),
-            Schema::Protobuf(schema) => crate::protobuf::name_tree::field_graph::build(schema.text(), references),
-        }
-    }
-
     /// Returns the fields of all records.
     pub fn fields(&self) -> impl Iterator<Item = &FieldNode> {
         self.records.values().flat_map(|record| &record.fields)

@@ -41,6 +41,7 @@
 //! | what is accepted | `parse.rs` of the language; for JSON Schema `draft_04_to_07.rs` and `draft_2019_on.rs` |
 //! | the stored or normalized text | `text.rs`, `normalize.rs` of the language |
 //! | tags | `tags.rs` of the language; `json_tags.rs` for the two that are JSON |
+//! | fields as the rules of a serializer see them | `field_graph.rs`, also of the language |
 //! | outlines, changes by field, lints | `review/`; `outline.rs` of the language |
 //! | the cause of a difference in plain words | `causes.rs` of the language |
 //! | losses of values | `review/losses.rs`; `avro/meaning.rs` and `avro/causes.rs`, `json/losses/`, `protobuf/losses/` |
@@ -65,6 +66,8 @@ mod difference;
 mod difference_lists;
 mod error;
 mod extent;
+#[doc(hidden)]
+pub mod field_graph;
 mod fingerprint;
 mod input;
 pub mod json;

@@ -7,7 +7,7 @@ use super::contract::{has_type, rule_name};
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::TaggedFields;
 use crate::tokens::{Token, tokens};
-use registrar_formats::search::field_graph::{FieldGraph, FieldNode};
+use registrar_formats::field_graph::{FieldGraph, FieldNode};
 
 pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Vec<Hazard> {
     let mut hazards = Vec::new();

@@ -3,7 +3,7 @@
 use super::contract::{has_type, rule_name, rule_tags};
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::{TaggedFields, simple_name};
-use registrar_formats::search::field_graph::{FieldGraph, FieldNode};
+use registrar_formats::field_graph::{FieldGraph, FieldNode};
 use registrar_model::{Rule, RuleKind, RuleMode};
 use std::collections::{HashMap, HashSet};
 

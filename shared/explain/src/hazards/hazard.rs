@@ -1,7 +1,7 @@
 //! One hazard of a version.
 
+use registrar_formats::field_graph::FieldNode;
 use registrar_formats::review::Site;
-use registrar_formats::search::field_graph::FieldNode;
 
 /// A mistake or a risk in a version that the registry accepts.
 #[derive(Clone, Debug)]

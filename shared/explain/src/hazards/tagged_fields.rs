@@ -2,8 +2,8 @@
 
 use super::contract::{Contract, rule_tags};
 use registrar_formats::SchemaError;
+use registrar_formats::field_graph::{FieldGraph, FieldNode};
 use registrar_formats::search::PathSteps;
-use registrar_formats::search::field_graph::{FieldGraph, FieldNode};
 use registrar_model::{JavaString, Rule};
 use std::collections::{BTreeSet, HashMap, HashSet};
 

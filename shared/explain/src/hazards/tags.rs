@@ -4,8 +4,8 @@ use super::contract::{rule_name, rule_tags};
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::{TaggedFields, simple_name};
 use registrar_formats::SchemaError;
+use registrar_formats::field_graph::{FieldNode, StrayPlace, StrayTags};
 use registrar_formats::search::PathSteps;
-use registrar_formats::search::field_graph::{FieldNode, StrayPlace, StrayTags};
 use registrar_model::JavaString;
 
 pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Result<Vec<Hazard>, SchemaError> {

@@ -1,12 +1,12 @@
 //! The [`FieldGraph`] of an Avro schema, from its text with all references inlined.
 
+use super::name::Name;
+use super::primitive::Primitive;
 use crate::SchemaError;
-use crate::avro::name::Name;
-use crate::avro::primitive::Primitive;
 use crate::cause::Site;
+use crate::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
 use crate::json_tags::texts;
 use crate::json_text::{Json, JsonSyntax, Value};
-use crate::search::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
 
 #[derive(Default)]
 struct GraphBuilder<'a> {

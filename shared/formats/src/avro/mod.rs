@@ -9,6 +9,7 @@ mod defaults;
 pub(crate) mod difference_kind;
 mod equality;
 mod errors;
+pub(crate) mod field_graph;
 mod findings;
 pub(crate) mod links;
 mod logical;

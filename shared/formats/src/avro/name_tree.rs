@@ -56,6 +56,3 @@ fn add(tree: &mut NameTree, parent: Option<usize>, kind: EntityKind, name: &str,
 fn member<'j>(value: Value<'j>, key: &str) -> Option<&'j str> {
     value.get(key)?.as_str()
 }
-
-#[path = "field_graph.rs"]
-pub(crate) mod field_graph;

@@ -1,9 +1,9 @@
 //! The [`FieldGraph`] of a JSON Schema. A property is named by its path in the data, so a definition is read once for each use.
 
+use super::written::{Node, documents};
 use crate::cause::Site;
-use crate::json::written::{Node, documents};
+use crate::field_graph::{FieldGraph, FieldNode, StrayPlace};
 use crate::json_text::Value;
-use crate::search::field_graph::{FieldGraph, FieldNode, StrayPlace};
 use crate::{NamedText, SchemaError};
 use std::collections::HashSet;
 

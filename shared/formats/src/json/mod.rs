@@ -16,6 +16,7 @@ pub(crate) mod documents;
 mod draft;
 mod draft_04_to_07;
 mod draft_2019_on;
+pub(crate) mod field_graph;
 mod findings;
 mod ids;
 mod keyword_merge;

@@ -84,6 +84,3 @@ fn relation_of<'j>(child: &Child<'j>) -> Relation<'j> {
 fn member<'j>(value: Value<'j>, key: &str) -> Option<&'j str> {
     value.get(key)?.as_str()
 }
-
-#[path = "field_graph.rs"]
-pub(crate) mod field_graph;

@@ -1,12 +1,12 @@
 //! The [`FieldGraph`] of a Protobuf file: its own messages, and the imported ones that they use.
 
+use super::model::{Field, File, Label, Message, Type};
+use super::scope::Scope;
+use super::symbols::join;
+use super::type_name::{self, Written};
+use super::{shared_file, tags};
 use crate::cause::Site;
-use crate::protobuf::model::{Field, File, Label, Message, Type};
-use crate::protobuf::scope::Scope;
-use crate::protobuf::symbols::join;
-use crate::protobuf::type_name::{self, Written};
-use crate::protobuf::{shared_file, tags};
-use crate::search::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
+use crate::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
 use crate::{NamedText, SchemaError};
 use std::collections::HashMap;
 

@@ -13,6 +13,7 @@ mod descriptor;
 pub(crate) mod difference_kind;
 mod editions;
 mod features;
+pub(crate) mod field_graph;
 mod findings;
 mod from_descriptor;
 mod from_options;

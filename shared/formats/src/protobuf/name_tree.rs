@@ -44,6 +44,3 @@ fn add_fields<'f>(tree: &mut NameTree, parent: Option<usize>, fields: impl Itera
 fn describe(tree: &mut NameTree, at: usize, options: &[Opt], option: &str) {
     tree.describe(at, tags::doc(options, option).as_deref(), tags::tags(options, option));
 }
-
-#[path = "field_graph.rs"]
-pub(crate) mod field_graph;

@@ -4,8 +4,9 @@ use md5::Md5;
 use registrar_model::SchemaType;
 use sha2::{Digest, Sha256};
 
+use crate::field_graph::FieldGraph;
 use crate::outline::{Links, Outline};
-use crate::{Schema, SchemaError, avro, json, protobuf};
+use crate::{NamedText, Schema, SchemaError, avro, json, protobuf};
 
 /// The fingerprints that Avro's specification defines.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,6 +25,17 @@ pub fn outline(schema: &Schema) -> Result<Outline, SchemaError> {
         Schema::Avro(schema) => schema.outline(),
         Schema::Json(schema) => schema.outline(),
         Schema::Protobuf(schema) => Ok(schema.outline()),
+    }
+}
+
+impl FieldGraph {
+    /// Builds the graph. Fails if a reference is invalid, or if a JSON Schema has too many paths.
+    pub fn build(schema: &Schema, references: &[NamedText]) -> Result<Self, SchemaError> {
+        match schema {
+            Schema::Avro(schema) => avro::field_graph::build(&schema.resolved()),
+            Schema::Json(schema) => json::field_graph::build(schema.text(), references),
+            Schema::Protobuf(schema) => protobuf::field_graph::build(schema.text(), references),
+        }
     }
 }
 

@@ -17,9 +17,6 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-#[doc(hidden)]
-#[path = "../field_graph.rs"]
-pub mod field_graph;
 mod hint;
 mod matching;
 mod path_pattern;
