@@ -164,7 +164,7 @@ fn describe_losses(losses: &[(Loss, Version)], lints: &[Lint], history: &History
         }
         let sentence = shorten(loss.cause.sentence.trim_end_matches('.'), MAX_LOSS_CHARS);
         findings
-            .push(Finding::at(&loss.path(), format!("compared with version {version}, {sentence} ({DATA_LOSS_RULE})")));
+            .push(Finding::at(&loss.path(), format!("{sentence} ({DATA_LOSS_RULE}, compared with version {version})")));
     }
     findings
 }

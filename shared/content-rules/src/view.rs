@@ -1,7 +1,7 @@
 //! A schema as rules see it: its own types and fields, in one shape for all languages.
 
 use crate::violation::Undecided;
-use registrar_formats::review::{self, Declaration, Outline, SubschemaRole, TypeOutline};
+use registrar_formats::review::{self, Declaration, Outline, SubschemaRole, TypeCategory, TypeOutline};
 use registrar_formats::{Budget, Schema, SchemaType};
 use registrar_model::SchemaContent;
 use std::collections::HashSet;
@@ -87,7 +87,7 @@ impl Entries<'_> {
             let entry = self.entry(head.name.rsplit('.').next().unwrap_or_default(), head.name.clone(), head)?;
             self.types.push(entry);
         }
-        if matches!(&*head.kind, "enum" | "service") {
+        if matches!(one.category(), TypeCategory::Enum | TypeCategory::Service) {
             return Ok(());
         }
         for field in fields {

@@ -3,6 +3,7 @@
 use crate::view::{Entry, View};
 use crate::violation::Undecided;
 use registrar_formats::json_text::{self, Json, JsonKind, JsonSyntax};
+use registrar_formats::review::Cardinality;
 use registrar_formats::{Budget, SchemaType};
 use registrar_model::{Metadata, SchemaContent};
 use serde_json::{Map, Value, json};
@@ -47,7 +48,7 @@ fn field(Entry { name, path, is_top_level, declared }: &Entry, language: SchemaT
     let is_required = match language {
         SchemaType::Avro => !has_default,
         SchemaType::Json => declared.attributes.contains_key("required"),
-        SchemaType::Protobuf => declared.kind.starts_with("required "),
+        SchemaType::Protobuf => declared.cardinality() == Cardinality::Required,
     };
     without_nulls(json!({
         "name": name,
