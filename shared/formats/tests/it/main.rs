@@ -5,5 +5,6 @@ mod budget;
 mod fuzz_corpus;
 mod json;
 mod json_text;
+mod losses;
 mod protobuf;
 mod support;

@@ -45,7 +45,7 @@ impl Solver<'_, '_> {
         for &atom in atoms {
             let first = match (formulas.constraint(atom), atom.holds) {
                 (Constraint::ItemsFrom(first), false) => *first,
-                (Constraint::Contains(_), true) => 0,
+                (Constraint::Contains(1..), true) => 0,
                 (Constraint::Contains(count), false) if self.must_contain(atoms, atom, *count, end)? => {
                     return Ok(None);
                 }

@@ -94,6 +94,7 @@ impl Constraint<'_> {
     /// The types of the values that can violate it.
     pub(super) fn applies_to(&self) -> Types {
         match self {
+            Self::Contains(0) => 0,
             Self::Type(types) => ANY_TYPE & !types,
             Self::Limit { .. } | Self::MultipleOf(_) => NUMBER,
             Self::MinSize(types, _) | Self::MaxSize(types, _) => *types,
@@ -160,6 +161,20 @@ impl<'a> Formulas<'a> {
 
     pub(super) fn operand(&self, literal: Literal, index: usize) -> TermId {
         self.terms[literal.term].operands[index]
+    }
+
+    /// Returns the term that a term merely stands for, so that all uses of a definition are one problem.
+    pub(super) fn skip_references(&self, mut id: TermId) -> TermId {
+        /// References may form a cycle.
+        const MAX_HOPS: usize = 16;
+        for _ in 0..MAX_HOPS {
+            let term = &self.terms[id];
+            let (Constraint::All | Constraint::Reference, &[only]) = (&term.constraint, &term.operands[..]) else {
+                break;
+            };
+            id = only;
+        }
+        id
     }
 
     pub(super) fn is_of_reader(&self, term: TermId) -> bool {

@@ -20,8 +20,9 @@ use super::model::Graph;
 use crate::cause::{Cause, Direction, Probe, Site, brief};
 use crate::json_text::KeyOrder;
 use crate::loss_kind::LossKind;
-use crate::{Budget, Exceeded, Policy};
+use crate::{Budget, Exceeded};
 use formula::{Constraint, Formulas, Keyword, Literal};
+use registrar_model::Policy;
 use solver::{Solver, Violation};
 use std::collections::HashSet;
 

@@ -2,8 +2,9 @@
 
 use super::formula::{Constraint, Literal, OBJECT, TermId};
 use super::solver::{Solution, Solver, Sought, Witness};
+use crate::Exceeded;
 use crate::cause::Step;
-use crate::{Exceeded, Policy};
+use registrar_model::Policy;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::rc::Rc;
 

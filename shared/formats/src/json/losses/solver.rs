@@ -9,8 +9,9 @@
 
 use super::formula::{ANY_TYPE, ARRAY, Constraint, Formulas, Literal, NULL, OBJECT, STRING, TermId, Types};
 use crate::cause::Step;
-use crate::{Budget, Exceeded, Policy};
+use crate::{Budget, Exceeded};
 use registrar_java_regex::Pattern;
+use registrar_model::Policy;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
 
@@ -86,6 +87,16 @@ enum Outcome {
     Closed(HashSet<Literal>),
 }
 
+/// Which disjunction is split first. A value must violate every branch of the reader's union, in any of several ways each. Choosing
+/// the writer's branch before those ways avoids trying all their combinations.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum SplitOrder {
+    OnlyOfReader,
+    ChangedOfWriter,
+    ChangedOfReader,
+    Other,
+}
+
 /// The ways in which a disjunction can still be satisfied.
 type Cases = Vec<Vec<Literal>>;
 
@@ -125,6 +136,9 @@ impl<'s, 'a> Solver<'s, 'a> {
 
     pub(super) fn find_value(&mut self, mut literals: Vec<Literal>) -> Solution {
         self.budget.spend(1 + literals.len())?;
+        for literal in &mut literals {
+            literal.term = self.formulas.skip_references(literal.term);
+        }
         literals.sort_unstable();
         literals.dedup();
         if let Some(witness) = self.solved.get(&literals) {
@@ -241,15 +255,23 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(true)
     }
 
-    /// Removes the most promising disjunction: one that leaves no choice, or else a changed one with few cases.
+    /// Removes the most promising disjunction: one that leaves no choice, or else the first by [`SplitOrder`] and size.
     fn take_disjunction(&mut self, branch: &mut Branch<'a>) -> Result<Option<(Literal, Cases)>, Exceeded> {
+        let of_reader = branch.disjunctions.iter().filter(|literal| self.formulas.is_of_reader(literal.term)).count();
         let mut best = None;
         for (index, &disjunction) in branch.disjunctions.iter().enumerate() {
             let Some(cases) = self.cases(branch, disjunction)? else { continue };
             if cases.len() < 2 {
                 return Ok(Some((branch.disjunctions.remove(index), cases)));
             }
-            let rank = (!self.formulas.is_changed(disjunction.term), cases.len());
+            let order = match (self.formulas.is_of_reader(disjunction.term), self.formulas.is_changed(disjunction.term))
+            {
+                (true, _) if of_reader == 1 => SplitOrder::OnlyOfReader,
+                (false, true) if disjunction.holds => SplitOrder::ChangedOfWriter,
+                (true, true) => SplitOrder::ChangedOfReader,
+                _ => SplitOrder::Other,
+            };
+            let rank = (order, cases.len());
             if best.as_ref().is_none_or(|(least, _, _)| rank < *least) {
                 best = Some((rank, index, cases));
             }

@@ -349,15 +349,13 @@ impl<'a> Translator<'_, 'a> {
         let item = self.subschema(self.keyword.value);
         let least = self.sibling(schema, "minContains");
         let count = least.and_then(size).unwrap_or(1);
-        let mut terms = Vec::new();
         if let Some(value) = least
             && count > 1
         {
             self.keyword = Keyword { name: "minContains", value, ..self.keyword };
         }
-        if count > 0 {
-            terms.push(self.add(Constraint::Contains(count), vec![item]));
-        }
+        // A count of zero demands nothing, but the term shows a change to an `unevaluatedItems` around it.
+        let mut terms = vec![self.add(Constraint::Contains(count), vec![item])];
         if let Some(value) = self.sibling(schema, "maxContains")
             && let Some(most) = size(value)
         {

@@ -1,0 +1,229 @@
+//! What the analysis of losses says about the last of several versions. `tests/integration/test_losses.py` holds it against
+//! independent libraries.
+
+use crate::support::small_stack::on_small_stack;
+use registrar_formats::review::{LintRule, Losses, introduced_lints, lint_schemas, losses, outline};
+use registrar_formats::{Budget, Exceeded, NamedText, Policy, Schema, SchemaType, Strictness, parse};
+use registrar_model::Level;
+use serde_json::{Map, Value, json};
+
+fn analyse(versions: &[Schema], policy: Policy, steps: u64) -> Losses {
+    let versions: Vec<_> = versions.iter().map(|schema| (schema, &[][..])).collect();
+    let (new, earlier) = versions.split_last().unwrap();
+    losses(*new, earlier, Level::Backward, policy, &mut Budget::new(steps))
+}
+
+/// Expects one loss whose sentence has this part, or none if it is empty.
+#[track_caller]
+fn expect(versions: &[Schema], part: &str) {
+    let result = analyse(versions, Policy::Strict, 1_000_000);
+    let sentences: Vec<_> = result.found.iter().map(|loss| &loss.cause.sentence).collect();
+    let text = versions.last().unwrap().text();
+    assert_eq!((result.exceeded, sentences.len()), (None, usize::from(!part.is_empty())), "{sentences:?} {text}");
+    assert!(sentences.iter().all(|sentence| sentence.contains(part)), "{sentences:?} lacks {part}");
+}
+
+fn record(fields: &Value) -> Schema {
+    parse(SchemaType::Avro, &json!({"type": "record", "name": "R", "fields": fields}).to_string(), &[], Strictness::New)
+        .unwrap()
+}
+
+fn proto(text: &str, import: &str) -> Schema {
+    let import = NamedText { name: "i.proto".into(), text: format!("package p; {import}") };
+    parse(SchemaType::Protobuf, &format!("package p; import \"i.proto\"; {text}"), &[import], Strictness::New).unwrap()
+}
+
+fn message(body: &str) -> Schema {
+    proto(&format!("message M {{ {body} }}"), "")
+}
+
+/// The compatibility check does not look behind two references.
+fn hidden(schema: &Value) -> Schema {
+    let text = json!({"properties": {"v": {"$ref": "#/definitions/far"}}, "definitions": {"far": {"$ref": "#/definitions/near"}, "near": schema}});
+    parse(SchemaType::Json, &text.to_string(), &[], Strictness::New).unwrap()
+}
+
+#[test]
+fn a_changed_meaning_in_avro_is_found_in_every_container() {
+    let decimal =
+        |precision, scale| json!({"type": "bytes", "logicalType": "decimal", "precision": precision, "scale": scale});
+    let logical = |name| json!({"type": "long", "logicalType": name});
+    let debezium = |name| json!({"type": "long", "connect.name": format!("io.debezium.time.{name}")});
+    let connect = |scale| json!({"type": "bytes", "connect.name": "org.apache.kafka.connect.data.Decimal", "connect.parameters": {"scale": scale}});
+    let uuid = json!({"type": "string", "logicalType": "uuid"});
+    let short = json!({"type": "int", "connect.type": "int16"});
+    for (old, new, part) in [
+        (decimal(9, 2), decimal(9, 4), "12.50 is read as 0.1250"),
+        (decimal(9, 2), decimal(5, 2), "9 digits"),
+        (decimal(9, 2), decimal(12, 2), ""),
+        (connect("2"), connect("3"), "12.50 is read as 1.250"),
+        (connect("2"), decimal(9, 2), ""),
+        (debezium("Timestamp"), debezium("MicroTimestamp"), "milliseconds since 1970 is read as microseconds"),
+        (debezium("MicroTime"), debezium("MicroTimestamp"), "since midnight"),
+        (debezium("MicroTimestamp"), logical("timestamp-millis"), "read as milliseconds"),
+        (debezium("Timestamp"), logical("timestamp-millis"), ""),
+        (logical("timestamp-millis"), logical("local-timestamp-millis"), "local time"),
+        (json!("long"), logical("timestamp-millis"), "plain long"),
+        (json!("long"), logical("serial-number"), ""),
+        (json!("string"), uuid.clone(), "not a UUID"),
+        (uuid, json!("string"), ""),
+        (json!("int"), short.clone(), "32768 as -32768"),
+        (short, json!("float"), ""),
+    ] {
+        let shapes: [fn(&Value) -> Value; 3] = [
+            Value::clone,
+            |inner| json!(["null", {"type": "array", "items": inner}]),
+            |inner| json!({"type": "map", "values": ["null", inner]}),
+        ];
+        for shape in shapes {
+            expect(&[&old, &new].map(|inner| record(&json!([{"name": "a", "type": shape(inner)}]))), part);
+        }
+    }
+}
+
+#[test]
+fn avro_drift_is_blamed_only_on_the_version_that_introduces_it() {
+    let field =
+        |name, kind, aliases: &[&str]| record(&json!([{"name": name, "type": kind, "default": 0, "aliases": aliases}]));
+    let empty = || record(&json!([]));
+    let required = || record(&json!([{"name": "a", "type": "int"}]));
+    expect(&[empty(), field("a", "int", &[]), required()], "has no default");
+    expect(&[empty(), field("a", "int", &[]), required(), required()], "");
+    expect(&[field("a", "int", &[]), field("b", "int", &["a"]), field("c", "int", &["b"])], "replace a");
+    expect(&[field("a", "int", &[]), empty(), field("b", "int", &[])], "");
+    expect(&[field("a", "int", &[]), empty(), field("a", "float", &[])], "rounded");
+    expect(&[field("a", "int", &[]), field("a", "float", &[]), field("b", "float", &["a"])], "");
+    let both = record(&json!([{"name": "a", "type": "int"}, {"name": "b", "type": "int", "aliases": ["a"]}]));
+    expect(&[required(), both], "the values of a as b");
+}
+
+#[test]
+fn protobuf_losses_name_both_readings() {
+    let grams = "optional int64 grams = 1;";
+    let cents = "optional int64 cents = 1;";
+    let histories: [(&[&str], &str); 15] = [
+        (&[grams, cents], ""),
+        (&[grams, grams, cents], ""),
+        (&[grams, "", cents], "grams are read as cents"),
+        (&[grams, "", cents, cents], ""),
+        (&[grams, "", grams], ""),
+        (&[grams, cents, "", cents], ""),
+        (&[grams, "", "optional string grams = 1;"], "from optional int64 to optional string"),
+        (&[grams, "optional int64 grams = 1 [default = 0x0];"], ""),
+        (&[grams, "optional int64 grams = 1 [default = 3];"], "from \"0\" to \"3\""),
+        (
+            &["optional group G = 1 { optional int64 a = 2; }", "optional group G = 1 { optional int32 a = 2; }"],
+            "4294967301 is read as 5",
+        ),
+        (&["optional int32 a = 1;", "enum E { Z = 0; } optional E a = 1;"], "1 is read as not set"),
+        (&["enum E { Z = 0; A = 1; }", "enum E { Z = 0; reserved 1; }"], "A is read as not set"),
+        (&["enum E { Z = 0; A = 1; }", "enum E { option allow_alias = true; Z = 0; B = 1; A = 1; }"], ""),
+        (&["enum E { A = 0; } optional E a = 1;", "enum F { A = 0; B = 1; } optional F a = 1;"], ""),
+        (&["enum E { A = 0; } optional E a = 1;", "enum F { B = 0; } optional F a = 1;"], "A is read as B"),
+    ];
+    for (bodies, part) in histories {
+        expect(&bodies.iter().copied().map(message).collect::<Vec<_>>(), part);
+    }
+}
+
+#[test]
+fn a_protobuf_type_is_compared_wherever_it_has_moved() {
+    let user = "message M { optional E e = 1; }";
+    let whole = "enum E { Z = 0; A = 1; }";
+    let reduced = "enum E { Z = 0; }";
+    let local = |definition| proto(&format!("{user} {definition}"), "");
+    expect(&[local(whole), proto(user, whole)], "");
+    expect(&[proto(user, whole), proto(user, reduced)], "p.E.A");
+    for versions in [[local(whole), proto(user, reduced)], [proto(user, whole), local(reduced)]] {
+        expect(&versions, "p.E.A");
+        assert_eq!(lint_schemas(&versions[..1], &versions[1]).unwrap()[0].rule, LintRule::NumberNotReserved);
+    }
+}
+
+#[test]
+fn lints_spare_a_new_record_and_a_past_rename() {
+    let inner = json!({"type": "record", "name": "N", "fields": [{"name": "id", "type": "int"}]});
+    let new = record(&json!([{"name": "n", "type": ["null", inner], "default": null}]));
+    assert_eq!(lint_schemas(&[], &new).unwrap().len(), 1);
+    assert_eq!(lint_schemas(&[record(&json!([]))], &new).unwrap(), []);
+    let outlines = ["a", "b"].map(|name| outline(&message(&format!("optional int32 {name} = 1;"))).unwrap());
+    assert_eq!(introduced_lints(&outlines[..1], &outlines[1]).len(), 1);
+    assert_eq!(introduced_lints(&outlines, &outlines[1]), []);
+}
+
+#[test]
+fn a_tightened_json_keyword_is_a_loss_and_a_loosened_one_is_not() {
+    let closed = |patterns| json!({"patternProperties": patterns, "additionalProperties": false});
+    let tree = |kind| json!({"properties": {"next": {"$ref": "#/definitions/near"}, "id": {"type": kind}}});
+    let counted = |kind| json!({"contains": {"type": kind}, "minContains": 0, "unevaluatedItems": false});
+    for (loose, tight, part) in [
+        (
+            json!({"format": "uri-reference"}),
+            json!({"format": "uri"}),
+            "\"uri-reference\" in the old version and \"format\": \"uri\"",
+        ),
+        (json!({"multipleOf": 0.1}), json!({"type": "number", "multipleOf": 0.3}), "property v "),
+        (json!({"minimum": 1}), json!({"type": "integer", "exclusiveMinimum": 0}), "property v "),
+        (json!({"pattern": "^[a-z]+$"}), json!({"enum": ["air", "sea"]}), "enum"),
+        (json!({"enum": [1, {"a": [2]}]}), json!({"const": {"a": [2.0]}}), "const"),
+        (json!({}), json!({"allOf": [{"required": ["a"]}]}), "v.a may be missing"),
+        (closed(json!({"^x-": {}, "^y-": {"type": "null"}})), closed(json!({"^x-": {}})), "additionalProperties"),
+        (tree("number"), tree("integer"), "v.id has \"type\": \"number\""),
+    ] {
+        expect(&[hidden(&loose), hidden(&tight)], part);
+        expect(&[hidden(&tight), hidden(&loose)], "");
+    }
+    expect(&[hidden(&counted("string")), hidden(&counted("null"))], "cannot decide");
+}
+
+#[test]
+fn lenient_excuses_only_an_undeclared_property() {
+    let [bare, number, text] = [json!({}), json!({"a": {"type": "number"}}), json!({"a": {"type": "string"}})]
+        .map(|properties| hidden(&json!({"allOf": [{"properties": properties}]})));
+    let count = |versions: &[Schema], policy| analyse(versions, policy, 100_000).found.len();
+    assert_eq!(count(&[bare.clone(), text.clone()], Policy::Strict), 1);
+    assert_eq!(count(&[bare.clone(), text.clone()], Policy::Lenient), 0);
+    assert_eq!(count(&[number.clone(), text.clone()], Policy::Lenient), 1);
+    assert_eq!(count(&[number, bare, text], Policy::Lenient), 1);
+}
+
+#[test]
+fn many_changed_branches_and_conditions_do_not_multiply_the_work() {
+    let union = |kind| {
+        let branch = |tag| json!({"type": "object", "required": ["tag"], "properties": {"tag": {"const": tag}, "id": {"type": kind}}});
+        hidden(&json!({"oneOf": (0..30).map(branch).collect::<Vec<_>>()}))
+    };
+    let conditions = |kind| {
+        let condition = |index| json!({"if": {"required": [format!("a{index}")]}, "then": {"properties": {format!("b{index}"): {"type": kind}}}});
+        hidden(&json!({"allOf": (0..30).map(condition).collect::<Vec<_>>()}))
+    };
+    expect(&["integer", "number"].map(union), "");
+    expect(&["integer", "number"].map(conditions), "");
+}
+
+#[test]
+fn the_end_of_the_budget_is_visible() {
+    let avro = ["int", "long"].map(|kind| record(&json!([{"name": "a", "type": kind}])));
+    for versions in [avro, ["", "optional int32 a = 1;"].map(message), [hidden(&json!(false)), hidden(&json!(true))]] {
+        assert_eq!(analyse(&versions, Policy::Strict, 2).exceeded, Some(Exceeded::Steps(2)));
+    }
+}
+
+#[test]
+fn a_change_too_deep_to_follow_is_undecided() {
+    on_small_stack(|| {
+        let chain = |kind| {
+            let link = |index| {
+                (
+                    format!("d{index}"),
+                    json!({"additionalProperties": {"$ref": format!("#/definitions/near/d{}", index + 1)}}),
+                )
+            };
+            let mut links: Map<_, _> = (0..200).map(link).collect();
+            links.insert("d200".into(), json!({"type": kind}));
+            links.insert("$ref".into(), json!("#/definitions/near/d0"));
+            hidden(&links.into())
+        };
+        assert!(analyse(&["string", "null"].map(chain), Policy::Strict, 2_000_000).found[0].is_undecided());
+    });
+}
