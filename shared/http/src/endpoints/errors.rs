@@ -171,7 +171,10 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
             Refusal::logged(code, message, &detail)
         }
         StoreError::Unavailable { table, is_outcome_unknown, cause } => {
-            let failed = format!("{}: the table {table} is unavailable", doing());
+            // The cause is for the log only.
+            let without_cause =
+                StoreError::Unavailable { table: table.clone(), is_outcome_unknown: false, cause: None };
+            let failed = format!("{}: {without_cause}", doing());
             let message = match route.map(|route| route.about.id) {
                 _ if !is_outcome_unknown => format!("{failed}; try again"),
                 Some("deleteVersion") => {

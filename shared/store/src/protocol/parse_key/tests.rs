@@ -1,3 +1,5 @@
+//! `Key::parse` undoes `Key::address`, for every kind of key and for names that look like parts of keys.
+
 use super::*;
 use fastrand::Rng;
 use registrar_model::DekAlgorithm;
