@@ -20,7 +20,7 @@ def test_init_leaves_out_what_would_stop_a_push(online, tmp_path):
     named = ADDRESS | {"$id": BASE + "address"}
     stops = {
         "samples/one.json": {"type": "error", "fields": ["town"]}, "broken.avsc": "{", "address/current.json": named | {"title": "Next"},
-        "copy/address.json": named, "needs.proto": 'import "absent.proto";', "above.proto": 'import "needs.proto";',
+        "copy/address.json": named, "needs.proto": 'message {', "above.proto": 'import "needs.proto";',
         "ring/a.avsc": record("A", b="B"), "ring/b.avsc": record("B", a="A"), "odd/subject.json": "{",
     }
     write(tmp_path, stops | {"address/1.json": named, "parcel.json": closed(to={"$ref": named["$id"]}), "buf.yaml": "[",

@@ -52,6 +52,14 @@ impl Search {
                 name_some(files)
             ));
         }
+        // A pulled file that is renamed would get a new subject, in which any change passes.
+        let is_unused = |pattern: &String| {
+            !used_rules.contains(pattern) && unread_by_rule.keys().all(|(other, _)| other != pattern)
+        };
+        let unused: Vec<_> = project.patterns_with_listed_subjects().filter(is_unused).collect();
+        if !unused.is_empty() {
+            reporter.warn(&format!("the rules for {} in {PROJECT_FILE} apply to no file; if a file has moved, change `files` to keep its subjects", name_some(&unused)));
+        }
         singled_out.retain(|(pattern, _)| used_rules.contains(pattern));
         let names: Vec<_> = singled_out.into_iter().map(|(_, file)| file).collect();
         if !names.is_empty() {

@@ -133,6 +133,14 @@ impl<'a> Reader<'a> {
 
     pub(crate) fn link(&mut self, own: Rc<SchemaText>) -> Result<LinkedSchema, Error> {
         let imports = self.all_imports(&own)?;
+        let schema = LinkedSchema::new(Rc::clone(&own), imports);
+        if !schema.fails_with_repeated_id() {
+            return Ok(schema);
+        }
+        // `push` names such references by their URLs too.
+        let by_url = |import: &Import| Import { name: own.resolved(&import.name), schema: Rc::clone(&import.schema) };
+        let mut seen = HashSet::new();
+        let imports = schema.imports.iter().map(by_url).filter(|import| seen.insert(import.name.clone())).collect();
         Ok(LinkedSchema::new(own, imports))
     }
 
@@ -294,6 +302,6 @@ impl Import {
     }
 }
 
-fn own_url(schema: &SchemaText) -> Option<&str> {
+pub(crate) fn own_url(schema: &SchemaText) -> Option<&str> {
     schema.links.defined.first().map(String::as_str).filter(|id| id.contains("://"))
 }

@@ -369,6 +369,11 @@ impl Project {
         if self.rule(file, root)?.versions { FileVersion::parse(file) } else { None }
     }
 
+    /// Returns the patterns of the rules that list their subjects.
+    pub(crate) fn patterns_with_listed_subjects(&self) -> impl Iterator<Item = String> {
+        self.section.subjects.iter().filter(|rule| !rule.subjects.is_empty()).map(|rule| rule.files.to_string())
+    }
+
     /// Returns whether a rule lists all subjects of a file, as those of `pull` do.
     pub(crate) fn lists_subjects_of(&self, file: &Path, root: &Path) -> bool {
         self.rule(file, root).is_some_and(|rule| !rule.subjects.is_empty())

@@ -1,10 +1,8 @@
 //! What `registrar.toml` says about one schema.
 
-use crate::review::{SchemaReport, Verdict};
 use crate::text::LinkedSchema;
 use crate::versions::FileVersion;
-use registrar_client::Reporter;
-use registrar_explain::{Advised, SettingPlace};
+use registrar_explain::SettingPlace;
 use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
 use registrar_model::{Level, Policy, SchemaType, Sha256Hash};
 use serde::Deserialize;
@@ -116,7 +114,7 @@ impl LintExemptions {
 }
 
 /// Returns a text that a file shares with the version that was made of it.
-pub(crate) fn normal_text(schema: &LinkedSchema) -> String {
+fn normal_text(schema: &LinkedSchema) -> String {
     let Ok(parsed) = schema.parsed() else { return schema.own.text.clone() };
     parsed.normalized().unwrap_or(parsed).text().to_owned()
 }
@@ -175,25 +173,6 @@ impl Settings {
     ) -> Option<String> {
         let file = json!(self.name.as_ref()?);
         Some(format!("{{file = {file}, change = \"{}\", reason = {}}}", self.digest(old, schema), json!(reason)))
-    }
-
-    /// Lets an incompatible schema pass if it is accepted, and otherwise says how to accept it.
-    pub fn excuse(
-        &self,
-        report: SchemaReport,
-        old: Option<&LinkedSchema>,
-        schema: &LinkedSchema,
-        reporter: &dyn Reporter,
-    ) -> SchemaReport {
-        if report.verdict != Verdict::Incompatible {
-            return report;
-        }
-        let Some(reason) = self.acceptance(old, schema) else {
-            self.how_to_accept(old, schema).inspect(|how| reporter.note(how));
-            return report;
-        };
-        reporter.warn(&format!("{} is incompatible, which is accepted: {reason}", report.source));
-        SchemaReport { verdict: Verdict::Accepted, findings: Vec::new(), advice: Advised::default(), ..report }
     }
 
     /// Returns whether `lint` leaves out what a rule finds at a path.

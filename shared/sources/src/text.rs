@@ -1,5 +1,6 @@
 //! The text of a schema, and the schema once its references are found.
 
+use crate::imports::own_url;
 use crate::invalid::InvalidText;
 use registrar_api::SchemaReference;
 use registrar_client::Error;
@@ -11,7 +12,7 @@ use registrar_formats::{NamedText, Schema, SchemaError, Strictness, parse};
 use registrar_model::SchemaType;
 use serde_json::{Value, json};
 use std::cell::{OnceCell, RefCell};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -165,13 +166,22 @@ impl LinkedSchema {
     /// Compares this version, which a client may have registered, with a file.
     pub(crate) fn likeness_to(&self, file: &Self) -> Likeness {
         let has = |wanted: &Import| {
-            self.imports.iter().any(|one| one.name == wanted.name && one.schema.is_copy_of(&wanted.schema))
+            let has_url = own_url(&wanted.schema).is_some();
+            self.imports.iter().any(|one| (has_url || one.name == wanted.name) && one.schema.is_copy_of(&wanted.schema))
         };
         match (self.parsed(), file.parsed()) {
             (Ok(Schema::Json(_)), _) if !file.imports.iter().all(has) => Likeness::Different,
             (Ok(sent), Ok(own)) => likeness(&sent, &own),
             _ => Likeness::Different,
         }
+    }
+
+    /// Returns whether it is an invalid JSON Schema that has one `$id` under several names.
+    pub(crate) fn fails_with_repeated_id(&self) -> bool {
+        let mut seen = HashSet::new();
+        self.own.schema_type == SchemaType::Json
+            && self.imports.iter().filter_map(|import| own_url(&import.schema)).any(|url| !seen.insert(url))
+            && self.validated().is_err()
     }
 
     /// Returns an Avro schema with the types of its imports inside; `None` if it is invalid or has nothing to inline.

@@ -95,6 +95,7 @@ pub fn first_project_file(
         if refused.is_empty() || !inside.iter().any(|unit| stays(unit.schema.own.path())) {
             draft.warn_of(&refused, "cannot be pushed yet");
             missing.warn(reporter);
+            note_unimported(&inside, &graph.units, reporter);
             draft.note_layout(&inside);
             draft.note_proposals(&inside, &breaks);
             note_changes(&draft.subjects_before(&units)?, &subjects_of(&graph.units), reporter);
@@ -209,12 +210,12 @@ impl<'a> Draft<'a> {
             self.include.insert(folder);
             missing = list(self)?;
         }
-        self.vendored = self
-            .include
-            .iter()
-            .filter(|folder| folder.strip_prefix(&self.top).is_ok_and(is_vendored))
-            .cloned()
-            .collect();
+        // A hidden or ignored folder has downloads, whatever its name is.
+        let is_of_others = |folder: &&PathBuf| {
+            folder.strip_prefix(&self.top).is_ok_and(is_vendored)
+                || !self.files.iter().any(|file| file.starts_with(folder))
+        };
+        self.vendored = self.include.iter().filter(is_of_others).cloned().collect();
         for folder in self.vendored.clone() {
             // A vendored package often lacks the imports of the files that nobody here uses.
             if missing.users.keys().any(|user| user.starts_with(&folder)) {
@@ -398,6 +399,16 @@ fn subjects_of(units: &[Unit]) -> Subjects {
         .iter()
         .map(|unit| (unit.schema.own.identity(), (unit.schema.own.label.clone(), unit.subjects.clone())))
         .collect()
+}
+
+/// Names the files that the new configuration has only under `include`, and that nothing imports.
+fn note_unimported(before: &[&Unit], after: &[Unit], reporter: &dyn Reporter) {
+    let pushed: BTreeSet<_> = after.iter().map(|unit| unit.schema.own.path()).collect();
+    let dropped = before.iter().map(|unit| &unit.schema.own).filter(|own| !pushed.contains(own.path()));
+    let labels: Vec<_> = dropped.map(|own| &own.label).collect();
+    if !labels.is_empty() {
+        reporter.note(&format!("pushed and checked only once a schema imports them: {}", name_some(&labels)));
+    }
 }
 
 fn note_changes(before: &Subjects, after: &Subjects, reporter: &'static dyn Reporter) {

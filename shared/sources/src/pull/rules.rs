@@ -144,7 +144,7 @@ impl Destination {
         let text = if self.project.exists() {
             let is_refresh =
                 files.iter().any(|file| self.project.lists_subjects_of(&self.folder.join(&file.file), top));
-            if astray.is_empty() || path.is_symlink() || !(is_refresh || top == self.folder) {
+            if astray.is_empty() || path.is_symlink() || !(is_refresh || (may_create && top == self.folder)) {
                 return Ok(None);
             }
             self.extend_text(astray, &below)

@@ -63,7 +63,7 @@ impl Push<'_> {
         let changes = plan.iter_mut().filter(|step| step.is_change()).collect();
         self.by_depth("checking", changes, async |step| Box::pin(self.try_out(step, &requests)).await).await?;
         self.warn_of_first_references(plan);
-        self.note_unnormalized(plan);
+        self.warn_of_unnormalized(plan);
         if let count @ 1.. = requests.untried.get() {
             self.options.reporter.note(&format!("the registry made no dry run for {count} of the schemas, so its own rules, limits and accepted formats are not checked"));
         }
@@ -77,6 +77,9 @@ impl Push<'_> {
             && let Some(cause) = step.take_refusal()
         {
             self.keep_equivalent(step, found, &cause);
+        }
+        if step.adds_version() {
+            Box::pin(self.add_warnings(step)).await?;
         }
         Ok(())
     }
@@ -234,8 +237,8 @@ impl Push<'_> {
                 ways_out: self.forcing_commands(step, report.level.unwrap_or("LEVEL")),
                 ..Advised::default()
             };
-        } else if let Some(how) = unit.settings.how_to_accept(old.as_ref(), &unit.schema) {
-            self.options.reporter.note(&how);
+        } else {
+            report.offer_acceptance(&unit.settings, old.as_ref(), &unit.schema);
         }
         Ok(())
     }

@@ -95,6 +95,7 @@ impl Graph {
         graph.order();
         graph.name(readers, project, &roots);
         graph.settle_references();
+        graph.name_references_by_url(Vec::new());
         Ok(graph)
     }
 
@@ -176,7 +177,7 @@ impl Graph {
 
     /// A registry keeps one text for each name, the first that it meets. Two folders may each have a `common.json`, so the order of
     /// the references decides whether every name leads to the right file.
-    fn settle_references(&mut self) {
+    pub(super) fn settle_references(&mut self) {
         let mut order: Vec<_> = (0..self.units.len()).filter(|&place| self.units[place].depth.is_some()).collect();
         order.retain(|&place| !self.units[place].is_inline);
         order.sort_by_key(|&place| self.units[place].depth);

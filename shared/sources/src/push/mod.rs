@@ -2,6 +2,7 @@
 //! [`Push::dry_run`] asks what it would refuse, and [`Push::write`] registers.
 //! `single` does the same for one file and a given subject.
 
+mod by_url;
 mod copies;
 mod defaults;
 mod dry_run;
@@ -306,6 +307,17 @@ impl<'a> Push<'a> {
             }
             (answer, _) => answer.map_err(cause_first)?.json,
         };
+        // A registrar gives a caller who may only read the version in another spelling.
+        if let Some(found) = step.equivalent
+            && answer["id"] == found.id
+        {
+            self.keep_equivalent(
+                step,
+                found,
+                "the registry returns that version, as it does to a key that may only read the subject",
+            );
+            return Ok(());
+        }
         step.is_written = true;
         for warning in answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
             self.options.reporter.warn(&format!("{}: {warning}", step.file));

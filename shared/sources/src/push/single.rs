@@ -1,5 +1,6 @@
 //! One file for a given subject, as `register`, `lookup` and `check --subject` send it, with the files that it uses.
 
+use super::by_url::resolve_names;
 use super::given::{GivenReference, numbered};
 use super::graph::{Graph, references_of};
 use super::status::{FileLookup, FileStatus, FoundVersion};
@@ -7,7 +8,7 @@ use super::step::{Action, Step};
 use super::warnings::first_references_warning;
 use super::{Push, PushOptions};
 use crate::registered::{self, cause_first};
-use crate::review::{Finding, Review, SchemaReport, Style, SubjectCheck, Verdict};
+use crate::review::{Finding, Review, SchemaReport, Style, SubjectCheck, Verdict, find_subject_hazards};
 use crate::search::{Listing, Search, outermost};
 use crate::settings::Settings;
 use crate::text::{Import, LinkedSchema, SchemaText};
@@ -15,6 +16,7 @@ use crate::tree::FileTree;
 use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
 use registrar_client::{Call, Error, ErrorKind, RegistryClient, Reporter, Silent, Transport, Workers, calls};
 use registrar_explain::missing::Lookup;
+use registrar_formats::review::DATA_LOSS_RULE;
 use registrar_model::{Reference, SchemaType, Subject};
 use serde_json::{Value, json};
 use std::path::Path;
@@ -31,6 +33,8 @@ pub struct Submission<'a> {
     settings: Settings,
     /// Under a rule with `versions`: the file, followed by the earlier ones of its series.
     series: Option<Push<'a>>,
+    /// Whether [`Self::warnings`] has given the losses that the registry's response repeats.
+    has_found_losses: bool,
 }
 
 fn only_schema(listing: &Listing<'_>) -> Result<Rc<SchemaText>, Error> {
@@ -92,7 +96,11 @@ impl<'a> Submission<'a> {
         let mut graph = Graph::new(&mut [reader], tops, &search.project, context)?;
         let place_of =
             |one: &Import| graph.units.iter().position(|unit| unit.schema.own.identity() == one.schema.identity());
-        let local: Vec<_> = imports.iter().filter_map(|one| Some((one.name.clone(), place_of(one)?))).collect();
+        let mut local: Vec<_> = imports.iter().filter_map(|one| Some((one.name.clone(), place_of(one)?))).collect();
+        if schema.clone().and_imports(&graph.texts_behind(&local)).fails_with_repeated_id() {
+            resolve_names(&own, &mut local);
+            graph.name_references_by_url(local.iter().map(|(_, place)| *place).collect());
+        }
         let known = if local.is_empty() { None } else { registered::latest(client, subject).await? };
         for (name, place) in &local {
             // An import stays in the subject from which the latest version takes it.
@@ -105,7 +113,16 @@ impl<'a> Submission<'a> {
         graph.mark_copies(search, local.iter().map(|(_, to)| (own.path().to_owned(), *to)).collect())?;
         let schema = schema.and_imports(&graph.texts_behind(&local));
         let imports = Push { is_push: false, ..Push::of_graph(client, graph, options) };
-        Ok(Self { subject: subject.to_owned(), schema, given, local, imports, settings, series })
+        Ok(Self {
+            subject: subject.to_owned(),
+            schema,
+            given,
+            local,
+            imports,
+            settings,
+            has_found_losses: false,
+            series,
+        })
     }
 
     /// Returns the schema with the texts of all its references.
@@ -172,6 +189,28 @@ impl<'a> Submission<'a> {
         Settings { level: None, policy: None, metadata: None, rules: None, ..self.settings.clone() }
     }
 
+    /// Returns the losses and hazards that a registration would bring. There are none if the schema is a version already, or is invalid.
+    pub async fn warnings(&mut self) -> Result<Vec<Finding>, Error> {
+        let mut schema = self.linked().await?;
+        if schema.parsed().is_err() {
+            return Ok(Vec::new());
+        }
+        // The registration plans its imports again, and reports on them then.
+        let reporter = std::mem::replace(&mut self.imports.options.reporter, &Silent);
+        let planned = self.imports.plan().await;
+        self.imports.options.reporter = reporter;
+        planned?;
+        let settings = self.settings_of_registration();
+        if self.lookup(&schema, &settings).find().await?.is_some() {
+            return Ok(Vec::new());
+        }
+        schema.registered = if self.body().is_some() { self.references() } else { self.given.clone() };
+        let mut warnings = self.imports.find_subject_losses(&self.subject, &schema, &settings).await?;
+        warnings.extend(find_subject_hazards(self.imports.client, &self.subject, &schema, &settings).await?);
+        self.has_found_losses = true;
+        Ok(warnings)
+    }
+
     async fn warn_of_first_references(&self) {
         if self.schema.own.schema_type != SchemaType::Avro
             || self.settings.inline.is_some()
@@ -230,7 +269,7 @@ impl<'a> Submission<'a> {
             Some(verdict) if known.is_none() => check.explain_dry_run(&schema, verdict).await,
             _ => check.judge(&schema, self.body_for_reading().await?).await?,
         };
-        Ok(settings.excuse(report, old.as_ref(), &schema, review.reporter))
+        Ok(report.excuse(&settings, old.as_ref(), &schema, review.reporter))
     }
 
     fn validation(&self, check: &SubjectCheck<'_>) -> Call<Validation> {
@@ -342,7 +381,11 @@ impl<'a> Submission<'a> {
         let response = client.typed().respond(&call).await?;
         let headers = response.headers().get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok());
         // Each warning has its text in quotes.
-        headers.flat_map(|header| header.split('"').skip(1).step_by(2)).for_each(|text| reporter.warn(text));
+        for text in headers.flat_map(|header| header.split('"').skip(1).step_by(2)) {
+            if !(self.has_found_losses && text.starts_with(DATA_LOSS_RULE)) {
+                reporter.warn(text);
+            }
+        }
         Ok(client.typed().read(&call.whole(), &response).map_err(cause_first)?.json)
     }
 

@@ -119,9 +119,7 @@ impl FileLookup<'_> {
         Ok(match self.file.own.schema_type {
             _ if matches!(status, FileStatus::Older(_)) => status,
             SchemaType::Avro if self.settings.inline == Some(true) && has_references => FileStatus::NotInline,
-            SchemaType::Protobuf if self.settings.normalize == Some(true) && found.is_unnormalized => {
-                FileStatus::OnlyEquivalent(found)
-            }
+            _ if self.settings.normalize == Some(true) && found.is_unnormalized => FileStatus::OnlyEquivalent(found),
             _ => status,
         })
     }

@@ -3,7 +3,7 @@
 use super::{Push, Step};
 use crate::exclusions::name_some;
 use crate::registered::{self, Depth};
-use crate::review::level_in;
+use crate::review::{Finding, SchemaReport, Verdict, find_losses, find_subject_hazards, level_in};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient};
@@ -33,6 +33,64 @@ pub(super) fn first_references_warning(subjects: &[&str]) -> String {
 }
 
 impl Push<'_> {
+    /// Compares a schema with the versions that the subject's level regards.
+    pub(super) async fn find_subject_losses(
+        &self,
+        subject: &str,
+        schema: &LinkedSchema,
+        settings: &Settings,
+    ) -> Result<Vec<Finding>, Error> {
+        let (level, policy) = effective_rules(self.client, subject, settings).await?;
+        let depth = if level.is_transitive() { Depth::Live } else { Depth::Latest };
+        let earlier = registered::versions(self.client, subject, depth).await?;
+        find_losses(schema, &earlier, level, policy, &self.review)
+    }
+
+    /// Adds the losses and hazards of a new version, and refuses one that ends the encryption of a field.
+    pub(super) async fn add_warnings(&self, step: &mut Step) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        let unchecked = |what: &str, why: &Error| {
+            self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file))
+        };
+        // A version of a series has been compared with the files before it.
+        if step.latest.is_some() && unit.settings.version.is_none() {
+            match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings).await {
+                Ok(losses) => step.warnings = losses,
+                Err(why) => unchecked("lost values", &why),
+            }
+        }
+        let hazards = match find_subject_hazards(self.client, &step.subject, &unit.schema, &unit.settings).await {
+            Err(why) if !step.had_rules => {
+                unchecked("its tags and rules", &why);
+                return Ok(());
+            }
+            hazards => hazards?,
+        };
+        let (mut ended, others): (Vec<_>, Vec<_>) = hazards.into_iter().partition(Finding::is_refused_hazard);
+        step.warnings.extend(others);
+        if ended.is_empty() {
+            return Ok(());
+        }
+        let old = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
+        if !self.is_push || unit.settings.acceptance(old.as_ref(), &unit.schema).is_some() {
+            step.warnings.extend(ended);
+            return Ok(());
+        }
+        for finding in &mut ended {
+            finding.is_warning = false;
+        }
+        let mut report = SchemaReport {
+            source: step.file.clone(),
+            verdict: Verdict::Refused,
+            findings: ended,
+            warnings: std::mem::take(&mut step.warnings),
+            ..SchemaReport::default()
+        };
+        report.offer_acceptance(&unit.settings, old.as_ref(), &unit.schema);
+        step.refuse(report);
+        Ok(())
+    }
+
     pub(super) fn warn_of_first_references(&self, plan: &[Step]) {
         let mut new_subjects = BTreeSet::new();
         for step in plan.iter().filter(|step| step.adds_version() && !step.had_references) {
@@ -55,15 +113,15 @@ impl Push<'_> {
         }
     }
 
-    pub(super) fn note_unnormalized(&self, plan: &[Step]) {
+    pub(super) fn warn_of_unnormalized(&self, plan: &[Step]) {
         let is_affected = |step: &&Step| {
             let unit = &self.graph.units[step.unit];
             step.is_unnormalized && !unit.is_copy && unit.settings.normalize.is_none()
         };
         let files: Vec<_> = plan.iter().filter(is_affected).map(|step| &step.file).collect();
         if self.is_push && !files.is_empty() {
-            self.options.reporter.note(&format!(
-                "producers with normalize.schemas=true do not find {}; set `normalize = true` in registrar.toml to register the normalized form too",
+            self.options.reporter.warn(&format!(
+                "producers with normalize.schemas=true do not find {}; set `normalize = true` for these files in registrar.toml to register the normalized form too",
                 name_some(&files)
             ));
         }
