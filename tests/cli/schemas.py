@@ -62,7 +62,7 @@ def every_level_agrees_with_a_registration():
         for extension, contents, upgrade in (
             ("avsc", [record(a="string"), record(a="int"), record(a="long")], "consumers-first"),
             ("json", [{"type": "string"}, {"type": "number"}, {"type": "integer"}], "producers-first"),
-            ("proto", map(message, ["string a = 1;", "", "int32 a = 1;"]), "any"),
+            ("proto", map(message, ["string a = 1;", "", "int32 a = 1;"]), "producers-first"),
         ):
             *earlier, new = versions(extension, contents)
             checks.equal(answer("check", new, "--against", *earlier)[0]["upgrade"], upgrade, "order of upgrades")
@@ -72,7 +72,8 @@ def every_level_agrees_with_a_registration():
                 for file in earlier:
                     answer("register", subject, file, url)
                 answer("config", subject, "--level", level, url)
-                offline, online = registrar("check", new, "--level", level, "--against", *earlier), registrar("check", new, "--subject", subject, url)
+                offline = registrar("check", new, "--verbose", "--level", level, "--against", *earlier)
+                online = registrar("check", new, "--verbose", "--subject", subject, url)
                 status = registrar("register", subject, new, url).returncode
                 seen = [(done.returncode, "would be accepted" in done.stdout) for done in (offline, online)]
                 checks.equal(seen, [(status, status == 3)] * 2, subject)
@@ -189,7 +190,7 @@ def references_and_deletes():
             ("get --guid " + guid, 0, "Leaf"), ("get :.c:a/b --id 1", 0, "Leaf"), ("subjects --prefix :.c:", 0, ":.c:a/b"),
             ("check top/a.avsc --subject :.c:top " + leaf, 0, ": new"), ("register :.c:top top/a.avsc " + leaf, 0, "id"),
             ("inspect subject::.c:top@1", 0, "Leaf.a"), ("check top/b.avsc --subject :.c:top", 3, "Undefined schema"),
-            ("check top/b.avsc --subject :.c:top " + leaf, 3, "with the alias a"), ("lookup :.c:top leaf/a.avsc", 4, "404"),
+            ("check top/b.avsc --subject :.c:top " + leaf, 3, "the alias a"), ("lookup :.c:top leaf/a.avsc", 4, "404"),
             ("delete :.c:top --permanent", 2, "--yes"), ("delete :.c:top", 0, "soft"), ("get :.c:top --version 1 --deleted", 0, "Leaf"),
             ("lint top/b.avsc --subject :.c:top " + leaf, 3, "rename-without-alias"), ("delete :.c:top --permanent -y", 0, "permanently"),
         ):

@@ -49,7 +49,7 @@ def test_the_commands_that_force_a_change_in_another_registry(online, registrar,
     assert not (tmp_path / "ran").exists()
 
 
-@pytest.mark.parametrize("step", [0, 1])
+@pytest.mark.parametrize("step", [0, -1])
 @pytest.mark.parametrize("place", ["", '[[subjects]]\nfiles = "a.json"\n'])
 def test_a_setting_of_the_project_is_changed_there(online, tmp_path, place, step):
     write(tmp_path, {"registrar.toml": place + 'level = "BACKWARD"\npolicy = "STRICT"\n', "a.json": {"type": "object"}})
@@ -273,7 +273,7 @@ def test_an_attribute_without_effect_gets_a_warning(online, tmp_path, kind, is_w
     ("optional int32 a = 1;", "required int32 a = 1;", "No order", "The new version fails")])
 def test_the_order_of_upgrades_loses_no_value(registrar, tmp_path, old, new, order, shown):
     write(tmp_path, {name: f'syntax = "proto2"; message M {{ {body} }}' for name, body in [("old.proto", old), ("new.proto", new)]})
-    printed = registrar("check", "new.proto", "--against=old.proto", "--level=full").stdout
+    printed = registrar("check", "new.proto", "--against=old.proto", "--level=full", "--verbose").stdout
     assert order in printed and shown in printed and "reserved" not in printed, printed
 
 

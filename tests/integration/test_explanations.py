@@ -190,7 +190,7 @@ def test_every_command_and_the_web_ui_give_the_same_explanation(online, tmp_path
                 "drafts get shop.Row 1", "drafts approve shop.Row 1", "why shop.Row"]
     texts = [done.stdout + done.stderr for done in (online(*command.split()) for command in commands)]
     for text in texts + [Registry(online.url).page(f"{page}?subject=shop.Row&draft=1") for page in ("draft", "refusals")]:
-        assert all(part in text for part in ("shop.Row.city is new", "The old version writes {}", "This edit passes")), text
+        assert all(part in text for part in ("shop.Row.city is new", "The old version writes {}", "nullable with the default null")), text
         assert "errorType" not in text
 
 
@@ -201,7 +201,8 @@ def test_a_cause_in_an_import_is_printed_once(online, shared, tmp_path):
     common.write_text(common.read_text().replace("bool bool_value = 2;", ""))
     for words in (["push", "s"], ["check", "s", "--against", shared / "real/opentelemetry"]):
         text = said(online(*words), 3)
-        assert text.count("AnyValue.bool_value (number 2) is removed") == 1 and "trace.proto" in re.findall("It also reaches .*", text)[0], text
+        assert text.count("AnyValue.bool_value (number 2) is removed") == 1 and re.search("It also reaches .*proto and 7 more", text), text
+        assert re.search("It also reaches .*trace.proto", said(online(*words, "--verbose"), 3))
         assert len(text.splitlines()) < 30
     reports = checked(online, "s", "--against", shared / "real/opentelemetry")
     assert len(reports) == 11 and {tmp_path / one["file"] for report in reports for one in report["findings"]} == {common}
@@ -271,7 +272,7 @@ def edit_protobuf(text, how, dice):
 
 @pytest.mark.parametrize(("ending", "how", "has_fix"), [
     ("avro", "add", True), ("avro", "rename", True), ("avro", "rename type", True), ("avro", "retype", False),
-    ("proto", "retype", False), ("proto", "renumber", False), ("proto", "remove", True),
+    ("proto", "retype", False), ("proto", "renumber", True), ("proto", "remove", True),
     ("json", "retype", False), ("json", "require", False), ("json", "bound", False)])
 def test_common_edits_of_real_files(online, shared, tmp_path, ending, how, has_fix):
     folder, edit = {"avro": ("datagen", edit_avro), "proto": ("googleapis", edit_protobuf), "json": ("schemastore/schemas", edit_json)}[ending]

@@ -71,7 +71,8 @@ def test_a_version_whose_import_git_lacks_does_not_pass_as_new(registrar, tmp_pa
     git(tmp_path, "rm", "--cached", "made/order.avsc")
     git(tmp_path, "commit", "--no-gpg-sign", "--amend", "-m", "Change")
     write(tmp_path, {"a.avsc": record("A", order="shop.Order", id="string")})
-    assert "git:main:a.avsc is not a valid" in said(registrar("check", "--git", "main"), 1)
+    text = said(registrar("check", "--git", "main"), 3)
+    assert "git:main:a.avsc is not a valid" in text and "a.avsc: incompatible" in text
 
 
 def test_a_file_name_need_not_be_utf_8(registrar, tmp_path):

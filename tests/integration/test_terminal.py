@@ -41,7 +41,7 @@ def test_only_the_edited_file_and_a_total_are_shown(person, online, tmp_path, co
     *shown, total = person(command, "--git", "main")
     assert re.findall(r"f\d+.proto", "".join(shown)) == ["f0.proto"] and total == f"12 schemas: 1 {verdict}, 11 unchanged"
     piped = said(online(command, "--git", "main"))
-    assert piped.count(f": {verdict}") == 12 and "schemas" not in piped
+    assert piped.count(f": {verdict}") == 12 and piped.splitlines()[-1] == total
 
 
 @pytest.mark.parametrize("seed", range(4))
@@ -85,8 +85,10 @@ def test_a_refusal_leads_with_its_sentence(person, online, tmp_path):
     code = "READER_FIELD_MISSING_DEFAULT_VALUE at /fields/1"
     for words, status in [("register s a.avsc", 3), ("check a.avsc --subject s", 3), ("validate s a.avsc", 3), ("why s", 0)]:
         shown, piped = "\n".join(person(*words.split(), status=status)), said(online(*words.split()), status)
-        assert shown.index("A.b") < shown.index(code) and shown.count("registrar:") == bool(status)
+        assert "A.b" in shown and code not in shown and shown.count("registrar:") == bool(status)
         assert piped.index("A.b") > piped.index(code)
+    shown = "\n".join(person("check", "a.avsc", "--subject=s", "--verbose", status=3))
+    assert shown.index("A.b") < shown.index(code)
 
 
 def test_only_a_table_gets_the_advice_for_several_servers(serve, registrar, dynamodb, tmp_path):

@@ -46,7 +46,7 @@ impl Lint {
             review: &review,
             allowed_rules: &self.allow,
             ignored_paths: &self.ignore,
-            has_revision: self.history.names_earlier_versions() && self.history.subject.is_none(),
+            has_revision: self.history.names_revision(),
             reports_only_new: self.history.uses_git(),
         };
         let mut reports = if let Some(subject) = &self.history.subject {

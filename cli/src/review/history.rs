@@ -51,6 +51,15 @@ impl HistoryFlags {
         self.git.is_some()
     }
 
+    /// Returns whether the earlier versions come from Git or from an earlier copy of the folder.
+    pub(crate) fn names_revision(&self) -> bool {
+        let is_revision = |source: &SchemaSource| match source {
+            SchemaSource::Path(path) => path.is_dir(),
+            other => matches!(other, SchemaSource::Git { .. }),
+        };
+        self.uses_git() || self.against.iter().any(is_revision)
+    }
+
     pub(crate) fn names_earlier_versions(&self) -> bool {
         !self.against.is_empty() || self.git.is_some() || self.subject.is_some()
     }

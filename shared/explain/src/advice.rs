@@ -19,7 +19,7 @@ use serde::ser::SerializeMap;
 pub const REGISTRY_FLAGS: [&str; 3] = ["--url", "--profile", "--ca-file"];
 /// The flags without which a printed command would read a file differently.
 pub const SOURCE_FLAGS: [&str; 6] = ["--type", "--include", "-I", "--reference", "--config", "--env"];
-const MAX_DIFF_LINES: usize = 12;
+const MAX_DIFF_LINES: usize = 6;
 const MAX_VERBOSE_DIFF_LINES: usize = 200;
 const NO_EDIT: &str = "No edit was found that keeps this change and passes.";
 
@@ -135,13 +135,17 @@ impl Advised {
         Some(format!("To fix this, {}{others}.", shorten(instruction, MAX_LINE_CHARS)))
     }
 
-    /// Returns a text that is equal for all causes that follow from one mistake. It begins the sentence that lists them.
-    pub fn common_cause(&self, cause: &Cause) -> Option<String> {
-        if self.is_fixed_by_lenient && cause.difference.is_some() {
-            return Some("The same applies to".to_owned());
+    /// Returns whether restoring the old numbers of its Protobuf type is all that the best edit does about a cause.
+    pub fn is_due_to_renumbering(&self, cause: &Cause) -> bool {
+        let Some(fix) = self.edits.first() else { return false };
+        let edits_here = fix.cures.iter().filter(|(site, _)| *site == cause.site).count();
+        if fix.renumbered.contains(&cause.site) {
+            return edits_here == 1;
         }
-        let is_renumbered = self.edits.first()?.renumbered.contains(&cause.site);
-        is_renumbered.then(|| format!("The numbers in {} have changed, which also affects", cause.site.owner))
+        // A break that has gone without an edit of its own, such as that of a oneof.
+        edits_here == 0
+            && cause.difference.is_some()
+            && fix.renumbered.iter().any(|site| site.owner == cause.site.owner)
     }
 
     /// Returns the sentence that offers entries for `accept`.
@@ -245,10 +249,15 @@ impl Advised {
         }
         let limit = if self.is_verbose { MAX_VERBOSE_DIFF_LINES } else { MAX_DIFF_LINES };
         // The findings above give the line numbers.
-        let diff: Vec<_> = fix.shown.lines().filter(|line| self.is_verbose || !line.starts_with("@@")).collect();
+        let mut diff: Vec<_> = fix.shown.lines().filter(|line| self.is_verbose || !line.starts_with("@@")).collect();
+        let is_cut = diff.len() > limit;
+        if is_cut {
+            // A long hunk would otherwise show only what is removed.
+            diff.retain(|line| line.starts_with('+'));
+        }
         let mut lines: Vec<_> =
             diff.iter().take(limit).map(|line| format!("  {}", shorten(line, MAX_LINE_CHARS))).collect();
-        if diff.len() > limit {
+        if is_cut {
             lines.push("  ... (check --output json has the whole diff)".to_owned());
         }
         lines

@@ -38,10 +38,18 @@ pub(crate) struct Cure {
     pub(crate) effect: Option<String>,
 }
 
+/// Returns the name of a field with that of its type. The finding has already given the namespace.
+fn short_name(cause: &Cause) -> &str {
+    match cause.name.rmatch_indices('.').nth(1) {
+        Some((dot, _)) if cause.site.member.is_some() => &cause.name[dot + 1..],
+        _ => &cause.name,
+    }
+}
+
 impl Cure {
     /// An alias is never chosen here, since only a rename makes one.
     pub(crate) fn of(cause: &Cause, age: usize, licence: Licence) -> Option<Self> {
-        let name = if cause.name.is_empty() { "the schema" } else { &cause.name };
+        let name = if cause.name.is_empty() { "the schema" } else { short_name(cause) };
         let (treatment, effect) = match (&cause.edit, licence) {
             _ if cause.site.reference.is_some() => return None,
             (Some(edit @ (Edit::Optional | Edit::Reserve(_))), _) if cause.doubt.is_none() => {

@@ -1,6 +1,6 @@
 //! An example message as one line, cut around the field that it is about.
 //!
-//! A record with fifty fields becomes `{…,"parcel":{…,"weight":5}}`. JSON output has the whole message.
+//! A record with fifty fields becomes `{"parcel":{"weight":5,…},…}`. JSON output has the whole message.
 
 use registrar_formats::review::{Cause, Edit, Step};
 use registrar_text::shorten;
@@ -73,7 +73,7 @@ impl<'a> Focus<'a> {
             texts.push(key + &self.print(part.value, part.other));
         }
         if texts.len() < parts.len() {
-            texts.insert(0, "…".to_owned());
+            texts.push("…".to_owned());
         }
         if value.is_array() { format!("[{}]", texts.join(",")) } else { format!("{{{}}}", texts.join(",")) }
     }

@@ -140,7 +140,8 @@ impl Explanation {
             return vec!["No message that shows this was found, although there may be one.".to_owned()];
         };
         let (reader, writer) = self.direction.arrange("new", "old");
-        let name = message_type.as_ref().map(|name| format!("{name} ")).unwrap_or_default();
+        let name = message_type.as_ref().and_then(|name| name.rsplit('.').next());
+        let name = name.map(|name| format!("{name} ")).unwrap_or_default();
         let focus = Focus::of(&self.cause);
         let lines = match reading {
             Reading::ReadAs(value) => [

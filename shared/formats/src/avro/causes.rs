@@ -5,7 +5,7 @@ use super::compat::{Side, trace};
 use super::findings::{self, Finding, Findings, TypePair};
 use super::meaning::{AnnotatedType, Misreading, find_misreading};
 use super::model::{Field, Graph, NodeId, Record, SchemaKind};
-use super::outline::{kind_text, prop};
+use super::outline::{prop, short_kind_text};
 use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Difference, Exceeded, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
@@ -199,7 +199,7 @@ impl<'a> Walk<'a> {
             }
             None => (Cause::default(), self.visits[0].pair),
         };
-        let text = |graph, id| brief(&kind_text(graph, id).unwrap_or_default());
+        let text = |graph, id| brief(&short_kind_text(graph, id).unwrap_or_default());
         let (read, written) = annotations.unwrap_or_else(|| (text(self.reader, reader), text(self.writer, writer)));
         let (new, old) = self.direction.arrange(read, written);
         let what = if cause.name.is_empty() { "the schema" } else { &cause.name };

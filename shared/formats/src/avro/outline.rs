@@ -97,13 +97,23 @@ fn json_text(value: &Json) -> String {
 }
 
 pub(super) fn kind_text(graph: &Graph, id: NodeId) -> Result<String, SchemaError> {
-    let mut printer = KindPrinter { graph, text: String::new() };
+    print_kind(graph, id, |_| true)
+}
+
+/// Prints a type for a sentence, without the properties that only other tools read.
+pub(super) fn short_kind_text(graph: &Graph, id: NodeId) -> Result<String, SchemaError> {
+    print_kind(graph, id, |name| matches!(name, "logicalType" | "precision" | "scale" | "connect.name"))
+}
+
+fn print_kind(graph: &Graph, id: NodeId, shows_property: fn(&str) -> bool) -> Result<String, SchemaError> {
+    let mut printer = KindPrinter { shows_property, graph, text: String::new() };
     walk(graph, id, &mut printer)?;
     Ok(printer.text)
 }
 
 /// Prints a type as `array<union<null, shop.Item>>`.
 struct KindPrinter<'g> {
+    shows_property: fn(&str) -> bool,
     graph: &'g Graph,
     text: String,
 }
@@ -116,7 +126,8 @@ impl Visitor for KindPrinter<'_> {
             return Ok(false);
         }
         self.text.push_str(node.kind.type_name());
-        let mut props: Vec<_> = attributes(&node.props).map(|(name, value)| format!("{name}={value}")).collect();
+        let shown = attributes(&node.props).filter(|(name, _)| (self.shows_property)(name));
+        let mut props: Vec<_> = shown.map(|(name, value)| format!("{name}={value}")).collect();
         if !props.is_empty() {
             props.sort();
             self.text.extend(["(", &props.join(", "), ")"]);

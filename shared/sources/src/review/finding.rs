@@ -50,6 +50,9 @@ pub struct Finding {
     /// Whether it concerns a version before the latest.
     #[serde(skip)]
     pub is_against_older: bool,
+    /// The Protobuf type whose renumbering has caused it.
+    #[serde(skip)]
+    pub renumbered_type: Option<String>,
     /// The hazard of tags, rules or Kafka that it reports.
     #[serde(skip)]
     pub hazard: Option<Hazard>,

@@ -15,11 +15,13 @@ use crate::registered::{self, Depth};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient};
-use registrar_formats::review::{DATA_LOSS_RULE, Lint, LintRule, lint_schemas};
+use registrar_formats::review::{DATA_LOSS_RULE, Lint, LintRule, LossKind, lint_schemas};
 use registrar_model::Policy;
 use registrar_text::shell_word;
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
+
+const ADD_ALIAS: &str = "If this is a rename, add the old name to its \"aliases\".";
 
 /// The options of one `lint` command.
 pub struct Linter<'a> {
@@ -29,7 +31,7 @@ pub struct Linter<'a> {
     pub allowed_rules: &'a [String],
     /// The types and fields that are not reported.
     pub ignored_paths: &'a [String],
-    /// Whether the files are compared with an earlier revision, so that a file without a history is known to be new.
+    /// Whether the files are compared with an earlier revision of their tree, which shows the records that are new.
     pub has_revision: bool,
     /// Whether findings that the latest earlier version had too are left out.
     pub reports_only_new: bool,
@@ -114,7 +116,11 @@ impl Linter<'_> {
             ..SchemaReport::default()
         };
         report.advice.is_verbose = self.review.reporter.is_verbose();
-        if report.findings.iter().any(|finding| finding.against.is_some() || finding.hazard.is_some()) {
+        // A missing reservation or default is never intended, and is quicker to add than an entry.
+        let not_reserved: &str = LintRule::NumberNotReserved.into();
+        let may_be_intended =
+            |finding: &Finding| finding.hazard.is_some() || (finding.against.is_some() && finding.kind != not_reserved);
+        if report.findings.iter().any(may_be_intended) {
             report.offer_acceptance(settings, old, new);
         }
         Ok(report.located_in(new))
@@ -148,7 +154,6 @@ impl Linter<'_> {
         let policy = self.review.policy_for(history);
         let mut losses = find_losses(&history.new, earlier, level, policy, self.review)?;
         let mut findings = Vec::new();
-        let mut explained_paths = HashSet::new();
         for lint in self.find_lints(history, earlier)? {
             let is_exempt = self.is_exempt(history, lint.rule.into(), &lint.path);
             // Teams allow these two rules for the sake of renames, which must not hide a real reuse.
@@ -160,17 +165,15 @@ impl Linter<'_> {
             if is_exempt {
                 continue;
             }
-            let is_repeat = is_reuse && explained_paths.contains(&lint.path);
-            if loss.is_some() {
-                explained_paths.insert(lint.path.clone());
-            }
+            // The sentence of a loss takes the place of the message, which has the remedy.
+            let remedy = (loss.is_some() && lint.rule == LintRule::RenameWithoutAlias).then(|| ADD_ALIAS.to_owned());
             findings.push(Finding {
                 kind: lint.rule.into(),
                 path: Some(lint.path),
                 against: lint.earlier.map(|index| earlier[index].own.label.clone()),
                 message: lint.message,
                 explanation: loss.and_then(|loss| loss.explanation),
-                is_repeat,
+                remedy,
                 ..Finding::default()
             });
         }
@@ -185,6 +188,7 @@ impl Linter<'_> {
             }
             findings.push(Finding { kind: DATA_LOSS_RULE, is_warning: false, ..loss });
         }
+        mark_renumbering(&mut findings);
         Ok(findings)
     }
 
@@ -200,6 +204,11 @@ impl Linter<'_> {
         // No old message has the records of a new file, and an id or a time has no sensible default.
         if self.has_revision && history.earlier.is_empty() {
             lints.retain(|lint| lint.rule != LintRule::NoDefault);
+        }
+        // Single files and subjects do not show which records are new to a project.
+        if !self.has_revision && !earlier.is_empty() {
+            lints.retain(|lint| lint.earlier.is_some());
+            lints.extend(lints_of(&history.new, 0)?);
         }
         if self.reports_only_new
             && !lints.is_empty()
@@ -220,6 +229,27 @@ impl Linter<'_> {
         self.allowed_rules.iter().any(|allowed| allowed == rule)
             || self.ignored_paths.iter().any(|ignored| ignored == path)
             || history.settings.exempts_finding(rule, path)
+    }
+}
+
+/// A field that has taken another's number breaks up to five rules. They are printed as one finding, with the fix.
+fn mark_renumbering(findings: &mut [Finding]) {
+    let moves =
+        findings.iter().filter_map(Finding::cause).filter(|cause| cause.loss_kind() == Some(LossKind::NumberChanged));
+    let types: HashSet<String> = moves.map(|cause| cause.site.owner.clone()).collect();
+    let reuse_rules: [&str; 2] = [LintRule::NumberReused.into(), LintRule::NameReused.into()];
+    let reuses = findings.iter().filter(|finding| reuse_rules.contains(&finding.kind));
+    let fields: HashSet<String> = reuses.filter_map(|finding| finding.path.clone()).collect();
+    for finding in findings {
+        if let Some(path) = &finding.path
+            && let Some((owner, _)) = path.rsplit_once('.')
+            && types.contains(owner)
+            && fields.contains(path)
+        {
+            finding.renumbered_type = Some(owner.to_owned());
+            finding.remedy =
+                Some("To fix this, keep the old numbers, and give each new field an unused one.".to_owned());
+        }
     }
 }
 

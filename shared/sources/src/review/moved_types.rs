@@ -58,6 +58,9 @@ pub(super) fn find_type_moves(histories: &Histories) -> Vec<TypeMove> {
                 destinations.entry(to).or_default().insert(full_name.1.clone());
             }
         }
+        if destinations.is_empty() || old.validated().is_err() {
+            continue;
+        }
         for (to, names) in destinations {
             let earlier = successor.map_or_else(|| vec![old.clone()], |history| history.earlier.clone().into());
             moves.push(TypeMove { to, from, earlier, names });

@@ -156,9 +156,14 @@ impl HistoryReader<'_> {
             return Ok(());
         }
 
-        // 2. Read their files, without the tree if that is enough.
+        // 2. Read their files, without the tree if that is enough. The newest valid version always needs its imports.
+        let has_base = |key: &Key| has_valid_version(&comparison.histories[key]);
         let old = match self.read_alone(commit, &changed)? {
-            Some(old) if changed.iter().all(|file| self.needs_no_imports(file)) => old,
+            Some(old)
+                if changed.iter().all(|file| self.needs_no_imports(file)) && concerned.entries.keys().all(has_base) =>
+            {
+                old
+            }
             Some(old) if is_unrelated(&old, &concerned, comparison) => old,
             _ => self.read_linked(&commit.id, &wanted)?,
         };

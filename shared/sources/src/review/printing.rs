@@ -1,19 +1,19 @@
 //! Findings as text, for people, for logs and for GitHub.
 //!
 //! A finding has its cause, its line and an example. The best fix follows once for each file. Without `--verbose`, findings
-//! that follow from one mistake are printed as one, and only the first few findings of a file have an example.
+//! that follow from one mistake are printed as one, and only the first finding of each kind has an example.
 
 use super::finding::{Finding, Place};
 use registrar_client::Reporter;
 use registrar_explain::Advised;
-use registrar_formats::review::Direction;
+use registrar_formats::review::{Cause, Direction, LossKind};
 use registrar_text::printable_line;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
-/// How many findings of a file have an example.
-const MAX_EXAMPLES: usize = 3;
-/// How many files, fields or entries a line lists.
-const MAX_LISTED: usize = 8;
+/// How many fields a line lists.
+const MAX_FIELDS: usize = 8;
+/// How many files, or their entries for `accept`, a line lists.
+const MAX_FILES: usize = 3;
 
 pub(super) const RED: u8 = 31;
 pub(super) const GREEN: u8 = 32;
@@ -83,7 +83,10 @@ impl<'a> Paragraph<'a> {
         }
         if !finding.reaches.is_empty() {
             let files: Vec<_> = finding.reaches.iter().map(String::as_str).collect();
-            details.push(format!("It also reaches {}.", list(&files, advice.is_verbose)));
+            details.push(format!(
+                "It also reaches {}.",
+                list(&files, if advice.is_verbose { usize::MAX } else { MAX_FILES })
+            ));
         }
         Self { finding, sentence, details }
     }
@@ -143,40 +146,77 @@ impl<'a> Paragraph<'a> {
     }
 }
 
-fn list(names: &[&str], is_verbose: bool) -> String {
-    if is_verbose || names.len() <= MAX_LISTED {
+fn list(names: &[&str], limit: usize) -> String {
+    if names.len() <= limit {
         return names.join(", ");
     }
-    format!("{} and {} more", names[..MAX_LISTED].join(", "), names.len() - MAX_LISTED)
+    format!("{} and {} more", names[..limit].join(", "), names.len() - limit)
 }
 
-/// Returns a paragraph for each finding, or one for all that have a common cause.
-fn paragraphs<'a>(findings: &[&'a Finding], advice: &Advised) -> Vec<Paragraph<'a>> {
-    let mut paragraphs = Vec::new();
-    // For each common cause, the position of its paragraph and the names of its fields.
-    let mut groups = HashMap::<_, (usize, Vec<&str>)>::new();
-    for &finding in findings {
-        if !advice.is_verbose
-            && let Some(cause) = finding.cause()
-            && let Some(common) = advice.common_cause(cause)
-        {
-            // LENIENT fixes several kinds of change, and each has its own sentence.
-            let kind = advice.is_fixed_by_lenient.then_some(cause.kind);
-            let (position, names) = groups.entry((common, kind)).or_insert((paragraphs.len(), Vec::new()));
-            let name = cause.site.member.as_deref().unwrap_or(&cause.name);
-            if !names.contains(&name) {
-                names.push(name);
-            }
-            if *position < paragraphs.len() {
-                continue;
-            }
+/// One mistake that causes several findings.
+#[derive(PartialEq, Eq, Hash)]
+enum CommonCause<'a> {
+    /// This Protobuf type is numbered anew.
+    Renumbering(&'a str),
+    /// The policy STRICT refuses this kind of change.
+    StrictPolicy(&'a str),
+}
+
+impl<'a> CommonCause<'a> {
+    fn of(finding: &'a Finding, advice: &Advised) -> Option<Self> {
+        if let Some(name) = &finding.renumbered_type {
+            return Some(Self::Renumbering(name));
         }
-        paragraphs.push(Paragraph::new(finding, paragraphs.len() < MAX_EXAMPLES, advice));
+        (advice.is_fixed_by_lenient && !finding.is_warning).then_some(Self::StrictPolicy(finding.kind))
     }
-    for ((common, _), (position, names)) in groups {
-        if names.len() > 1 {
-            paragraphs[position].details.push(format!("{common} {}.", list(&names[1..], false)));
+}
+
+/// Puts the findings with a common cause together, and each other one into a group of its own.
+fn group_findings<'a>(findings: &[&'a Finding], advice: &Advised) -> Vec<Vec<&'a Finding>> {
+    let mut groups = Vec::<Vec<&Finding>>::new();
+    let mut positions = HashMap::new();
+    for &finding in findings {
+        let position = match CommonCause::of(finding, advice) {
+            Some(common) if !advice.is_verbose => *positions.entry(common).or_insert(groups.len()),
+            _ => groups.len(),
+        };
+        if position == groups.len() {
+            groups.push(Vec::new());
         }
+        groups[position].push(finding);
+    }
+    groups
+}
+
+/// Returns one paragraph for a group, which is never empty.
+fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Advised) -> Paragraph<'a> {
+    let is_move = |finding: &Finding| finding.cause().and_then(Cause::loss_kind) == Some(LossKind::NumberChanged);
+    // A field that has moved shows a renumbering best, unless that would turn an error into a warning.
+    let shown = group.iter().copied().find(|finding| is_move(finding) && finding.is_warning == group[0].is_warning);
+    let mut paragraph = Paragraph::new(shown.unwrap_or(group[0]), has_example, advice);
+    let causes = group.iter().filter_map(|finding| finding.cause());
+    let mut names: Vec<&str> = causes.map(|cause| cause.site.member.as_deref().unwrap_or(&cause.name)).collect();
+    let mut seen = HashSet::new();
+    names.retain(|name| seen.insert(*name));
+    if names.len() < 2 {
+        return paragraph;
+    }
+    if let Some(name) = &group[0].renumbered_type {
+        let names = list(&names, MAX_FIELDS);
+        paragraph.sentence =
+            format!("{name} is numbered anew, so old values are lost or misread. This affects {names}.");
+    } else {
+        paragraph.details.push(format!("The same applies to {}.", list(&names[1..], MAX_FIELDS)));
+    }
+    paragraph
+}
+
+fn paragraphs<'a>(findings: &[&'a Finding], advice: &Advised) -> Vec<Paragraph<'a>> {
+    let mut kinds = HashSet::new();
+    let mut paragraphs = Vec::new();
+    for group in group_findings(findings, advice) {
+        let is_first_of_kind = kinds.insert(group[0].cause().map(|cause| cause.kind));
+        paragraphs.push(describe_group(&group, is_first_of_kind || group.len() > 1, advice));
     }
     paragraphs
 }
@@ -184,12 +224,12 @@ fn paragraphs<'a>(findings: &[&'a Finding], advice: &Advised) -> Vec<Paragraph<'
 fn advice_lines(findings: &[&Finding], advice: &Advised) -> Vec<String> {
     let mut lines = advice.lines();
     let entries: Vec<_> = findings.iter().flat_map(|finding| finding.accept_entries.clone()).collect();
-    let shown = if advice.is_verbose { entries.len() } else { entries.len().min(MAX_LISTED) };
+    let shown = if advice.is_verbose || entries.len() <= MAX_FILES { entries.len() } else { 1 };
     if shown > 0 {
         lines.push(Advised::acceptance_line(&entries[..shown]));
     }
     if shown < entries.len() {
-        lines.push(format!("{} files need an entry; --verbose prints all entries.", entries.len()));
+        lines.push(format!("{} files that import it need an entry too; --verbose prints them.", entries.len() - shown));
     }
     lines.extend(advice.further_lines());
     lines

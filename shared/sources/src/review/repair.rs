@@ -26,12 +26,18 @@ pub(super) fn remove_invalid_versions(history: &mut History, reporter: &dyn Repo
     if history.is_unchanged && history.earlier.iter().all(|old| old.has_texts_of(&history.new)) {
         return;
     }
-    for old in std::mem::take(&mut history.earlier) {
+    let count = history.earlier.len();
+    for (position, old) in std::mem::take(&mut history.earlier).into_iter().enumerate() {
         let Err(failure) = check_valid(&old, &history.new) else {
             history.earlier.push_back(old);
             continue;
         };
         if old.own.text == history.new.own.text {
+            // Only an import was repaired. With a valid version before, the file must still be compared with that.
+            if position + 1 < count || !history.earlier.is_empty() {
+                continue;
+            }
+            history.is_unchanged = history.new.validated().is_ok();
             history.earlier.push_back(LinkedSchema::new(Rc::clone(&old.own), history.new.imports.to_vec()));
         } else if let Some(completed) = complete_imports(&old, &history.new) {
             reporter.warn(&format!("{failure}; it is compared with the present imports"));

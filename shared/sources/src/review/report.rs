@@ -95,6 +95,10 @@ impl SchemaReport {
         for finding in &mut self.findings {
             finding.remedy = finding.explanation.as_ref().and_then(|one| self.advice.remedy(&one.cause));
         }
+        for finding in self.findings.iter_mut().chain(&mut self.warnings) {
+            let cause = finding.cause().filter(|cause| self.advice.is_due_to_renumbering(cause));
+            finding.renumbered_type = cause.map(|cause| cause.site.owner.clone());
+        }
     }
 
     /// Adds the entry for `accept` that lets exactly this change pass. Only a project with a `registrar.toml` has one.
@@ -166,6 +170,7 @@ impl SchemaReport {
         // Nobody upgrades to a schema that is refused.
         if (self.findings.is_empty() || (self.advice.is_verbose && self.has_own_cause()))
             && let Some(order) = self.upgrade
+            && (order != UpgradeOrder::None || self.advice.edits.is_empty() || self.advice.is_verbose)
             && (self.warnings.is_empty() || order != UpgradeOrder::Any)
         {
             all.push(format!("  {}", order.sentence()));
