@@ -72,7 +72,7 @@ impl Store {
         }
     }
 
-    /// A request that runs out of time while it waits for a shared call has not seen why that call keeps failing.
+    /// Adds the cause to the error of a request whose time was used up by another call: an earlier one, or one that it shares.
     pub(crate) fn add_recent_failure(&self, error: StoreError) -> StoreError {
         let cause = self.shared.outage_watch.as_ref().and_then(|watch| watch.breaker.recent_failure());
         match (error, cause) {

@@ -170,7 +170,9 @@ impl Store {
     {
         let mut budget = self.retry_budget();
         let left = self.deadline.left(budget.started);
-        budget.check("no time is left", left).map_err(|Spent(why)| NoResponse::Exhausted(why))?;
+        budget
+            .check("no time is left", left)
+            .map_err(|spent| NoResponse::Failed(self.add_recent_failure(spent.into())))?;
         let mut lost = self.deadline.losses();
         let mut last_failure: Option<String> = None;
         loop {
